@@ -153,9 +153,9 @@
             <configuration>
               <includes>
                 <include>io/silkkv/node/sim/**</include>
-                <include>io/silkkv/node/transport/CallContexts*</include>
-                <include>io/silkkv/node/config/Configs*</include>
-                <include>io/silkkv/node/watch/Model*</include>
+                <include>io/silkkv/node/net/transport/CallContexts*</include>
+                <include>io/silkkv/node/platform/config/Configs*</include>
+                <include>io/silkkv/node/serve/watch/Model*</include>
               </includes>
             </configuration>
           </execution>

@@ -1,6 +1,6 @@
 # Three nodes on one machine, with TLS and access control. --profile resp adds a gateway for Redis
 # clients, and --profile monitoring Prometheus and Grafana.
-# docs/containers.md shows it in use.
+# docs/operate/containers.md shows it in use.
 #
 #   SILKKV_IMAGE      an image that exists; otherwise it is built from the sources
 #   BASE_IMAGE, BUILD_IMAGE   what it is built on, see ops/docker/Dockerfile
@@ -38,7 +38,7 @@ x-settings: &settings
   SILKKV_TLS_CA: /etc/silkkv/tls/ca.crt
   SILKKV_TLS_CLIENT_CA: /etc/silkkv/tls/client-ca.crt
   SILKKV_ACCESS_ENFORCE: "true"
-  # Unset, unless your shell or .env has them. See "Without TLS" in docs/containers.md.
+  # Unset, unless your shell or .env has them. See "Without TLS" in docs/operate/containers.md.
   SILKKV_TLS_MODE:
   SILKKV_NODE_ALLOW_NON_LOOPBACK:
 

@@ -1,5 +1,5 @@
 # Alerts for Prometheus; it scrapes /metrics of every node as job silkkv. Each has a paragraph of its
-# name in docs/runbooks.md. In a rolling upgrade, load them once all nodes show silkkv_group_role.
+# name in docs/operate/runbooks.md. In a rolling upgrade, load them once all nodes show silkkv_group_role.
 groups:
   - name: silkkv
     rules:
@@ -9,41 +9,41 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          runbook: docs/runbooks.md#nodedown
+          runbook: docs/operate/runbooks.md#nodedown
       - alert: NodeMissing
         expr: max_over_time(count(up{job="silkkv"})[1h:1m]) - (count(up{job="silkkv"}) or vector(0)) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} nodes have vanished from the scrape targets"
-          runbook: docs/runbooks.md#nodemissing
+          runbook: docs/operate/runbooks.md#nodemissing
       - alert: NodeNotReady
         expr: silkkv_node_ready == 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has been up for ten minutes and is not ready"
-          runbook: docs/runbooks.md#nodenotready
+          runbook: docs/operate/runbooks.md#nodenotready
       - alert: NoQuorum
         expr: sum by (group) (silkkv_group_role{role="leader"}) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "group {{ $labels.group }} has no leader: its shards neither read nor write"
-          runbook: docs/runbooks.md#noquorum
+          runbook: docs/operate/runbooks.md#noquorum
       - alert: CommitsStalled
         expr: max by (group) (silkkv_group_stalled_seconds) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "group {{ $labels.group }} has a leader and writes to commit, but commits none"
-          runbook: docs/runbooks.md#commitsstalled
+          runbook: docs/operate/runbooks.md#commitsstalled
       - alert: LeaderFlapping
         expr: max by (group) (changes(silkkv_group_term[15m])) > 4
         labels: {severity: warning}
         annotations:
           summary: "group {{ $labels.group }} had {{ $value }} elections in 15 minutes"
-          runbook: docs/runbooks.md#leaderflapping
+          runbook: docs/operate/runbooks.md#leaderflapping
       - alert: ReplicaLag
         expr: >-
           max by (group) (silkkv_group_committed_index) - on (group) group_right ()
@@ -52,28 +52,28 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} entries behind in group {{ $labels.group }}"
-          runbook: docs/runbooks.md#replicalag
+          runbook: docs/operate/runbooks.md#replicalag
       - alert: ApplyLag
         expr: silkkv_group_apply_lag_seconds > 3
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} applies the log of group {{ $labels.group }} {{ $value }} s late"
-          runbook: docs/runbooks.md#applylag
+          runbook: docs/operate/runbooks.md#applylag
       - alert: ShardsLacking
         expr: silkkv_group_shards_lacking > 0
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} lacks {{ $value }} shards of group {{ $labels.group }}"
-          runbook: docs/runbooks.md#shardslacking
+          runbook: docs/operate/runbooks.md#shardslacking
       - alert: PlacementAlarm
         expr: silkkv_placement_alarms > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "too many nodes are silent, so {{ $labels.instance }} replaces none"
-          runbook: docs/runbooks.md#placementalarm
+          runbook: docs/operate/runbooks.md#placementalarm
       - alert: DebtGrowing
         expr: >-
           sum by (instance) (silkkv_engine_debt_bytes) > 4e9
@@ -82,47 +82,47 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "compaction of {{ $labels.instance }} is {{ $value | humanize1024 }}B behind, and more by the hour"
-          runbook: docs/runbooks.md#debtgrowing
+          runbook: docs/operate/runbooks.md#debtgrowing
       - alert: DiskWatermark
         expr: disk_free_bytes / disk_total_bytes < 0.15
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
-          runbook: docs/runbooks.md#diskwatermark
+          runbook: docs/operate/runbooks.md#diskwatermark
       - alert: DiskFull
         expr: disk_free_bytes / disk_total_bytes < 0.05
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
-          runbook: docs/runbooks.md#diskfull
+          runbook: docs/operate/runbooks.md#diskfull
       - alert: WritesRefused
         expr: silkkv_disk_full == 1
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no free space on its disk: its shards take deletes only"
-          runbook: docs/runbooks.md#writesrefused
+          runbook: docs/operate/runbooks.md#writesrefused
       - alert: DiskSlow
         expr: silkkv_disk_slow == 1
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "the disk of {{ $labels.instance }} is too slow for leaders"
-          runbook: docs/runbooks.md#diskslow
+          runbook: docs/operate/runbooks.md#diskslow
       - alert: NodeSlow
         expr: silkkv_node_slow == 1
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is slower than the other nodes: {{ $labels.reason }}"
-          runbook: docs/runbooks.md#nodeslow
+          runbook: docs/operate/runbooks.md#nodeslow
       - alert: LinkCut
         expr: silkkv_node_cut_links > 0
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot reach a node that others can reach"
-          runbook: docs/runbooks.md#linkcut
+          runbook: docs/operate/runbooks.md#linkcut
       - alert: FsyncSlow
         expr: >-
           sum by (instance) (rate(silkkv_raft_log_sync_seconds_sum[5m]))
@@ -131,7 +131,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync its log"
-          runbook: docs/runbooks.md#fsyncslow
+          runbook: docs/operate/runbooks.md#fsyncslow
       - alert: SlowCalls
         expr: >-
           histogram_quantile(0.99, sum by (le, instance, class)
@@ -140,7 +140,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "p99 of {{ $labels.class }} at {{ $labels.instance }} is {{ $value | humanizeDuration }}"
-          runbook: docs/runbooks.md#slowcalls
+          runbook: docs/operate/runbooks.md#slowcalls
       - alert: Overloaded
         expr: >-
           max by (instance) (max_over_time(silkkv_node_overloaded[1m])) == 1
@@ -149,92 +149,92 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses calls, or lets them wait long"
-          runbook: docs/runbooks.md#overloaded
+          runbook: docs/operate/runbooks.md#overloaded
       - alert: OldTransactionLock
         expr: silkkv_transactions_oldest_lock_seconds > 30
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "a transaction has kept keys locked on {{ $labels.instance }} for {{ $value | humanizeDuration }}"
-          runbook: docs/runbooks.md#oldtransactionlock
+          runbook: docs/operate/runbooks.md#oldtransactionlock
       - alert: DamagedReplica
         expr: silkkv_replica_damaged == 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has a file of shard {{ $labels.shard }} that cannot be read"
-          runbook: docs/runbooks.md#damagedreplica
+          runbook: docs/operate/runbooks.md#damagedreplica
       - alert: RepairedReplica
         expr: increase(silkkv_replica_repairs_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} replaced damaged files of shard {{ $labels.shard }}"
-          runbook: docs/runbooks.md#repairedreplica
+          runbook: docs/operate/runbooks.md#repairedreplica
       - alert: Restarts
         expr: changes(process_start_time_seconds{job="silkkv"}[30m]) > 2
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} started {{ $value }} times in half an hour"
-          runbook: docs/runbooks.md#restarts
+          runbook: docs/operate/runbooks.md#restarts
       - alert: OpenFiles
         expr: process_files_open_files{job="silkkv"} / process_files_max_files > 0.8
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
-          runbook: docs/runbooks.md#openfiles
+          runbook: docs/operate/runbooks.md#openfiles
       - alert: LongPauses
         expr: max by (instance) (jvm_gc_pause_seconds_max{job="silkkv"}) > 0.5
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "the collector of {{ $labels.instance }} stopped it for {{ $value | humanizeDuration }}"
-          runbook: docs/runbooks.md#longpauses
+          runbook: docs/operate/runbooks.md#longpauses
       - alert: CertificateExpiring
         expr: silkkv_tls_expiry_timestamp_seconds - time() < 14 * 86400
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "tls.{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
-          runbook: docs/runbooks.md#certificateexpiring
+          runbook: docs/operate/runbooks.md#certificateexpiring
       - alert: CertificateReloadFailing
         expr: silkkv_tls_reload_failing == 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has broken TLS files and would not start again"
-          runbook: docs/runbooks.md#certificatereloadfailing
+          runbook: docs/operate/runbooks.md#certificatereloadfailing
       - alert: AccessRulesStale
         expr: silkkv_access_rules_age_seconds > 30 and silkkv_access_enforced == 1
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "revocations have not reached {{ $labels.instance }} for {{ $value | humanizeDuration }}"
-          runbook: docs/runbooks.md#accessrulesstale
+          runbook: docs/operate/runbooks.md#accessrulesstale
       - alert: AuditLinesDropped
         expr: increase(silkkv_audit_dropped_total[10m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} dropped lines of its audit log"
-          runbook: docs/runbooks.md#auditlinesdropped
+          runbook: docs/operate/runbooks.md#auditlinesdropped
       - alert: BackupOld
         expr: time() - max(silkkv_backup_last_timestamp_seconds > 0) > 26 * 3600
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "the last backup or restore point is {{ $value | humanizeDuration }} old"
-          runbook: docs/runbooks.md#backupold
+          runbook: docs/operate/runbooks.md#backupold
       - alert: RestorePointOld
         expr: time() - max(silkkv_backup_last_timestamp_seconds{kind="point"} > 0) > 10 * 60
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "the last restore point is {{ $value | humanizeDuration }} old"
-          runbook: docs/runbooks.md#restorepointold
+          runbook: docs/operate/runbooks.md#restorepointold
       - alert: BaseBackupLate
         expr: time() - max(silkkv_backup_base_due_timestamp_seconds > 0) > 2 * 3600
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "a base backup has been due for {{ $value | humanizeDuration }}"
-          runbook: docs/runbooks.md#basebackuplate
+          runbook: docs/operate/runbooks.md#basebackuplate

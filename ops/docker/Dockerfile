@@ -1,4 +1,4 @@
-# A SilkKV node, and every other command of the launcher. docs/containers.md says how to run it.
+# A SilkKV node, and every other command of the launcher. docs/operate/containers.md says how to run it.
 #
 #   ops/docker/build              builds the distribution here, and an image from it
 #   docker build -f ops/docker/Dockerfile .

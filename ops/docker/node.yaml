@@ -1,6 +1,6 @@
 # The image's own configuration: a cluster of one node. The entry point makes its certificates, and
 # only then lets it listen beyond loopback. For anything else, mount another file at
-# /etc/silkkv/node.yaml. docs/containers.md has examples.
+# /etc/silkkv/node.yaml. docs/operate/containers.md has examples.
 cluster:
   bootstrap: true
   # Clients stay with the address at which they reached the node, so any published port works.

@@ -2,7 +2,7 @@
 #
 #   silkkv node --config node.yaml
 #
-# docs/configuration.md lists all settings. Those commented out here show their defaults.
+# docs/reference/settings.md lists all settings. Those commented out here show their defaults.
 # A variable such as SILKKV_NODE_ID overrides this file, and --set overrides both.
 # Sizes take units like 64MiB or 1GB, times like 500ms or 10s.
 
@@ -25,7 +25,7 @@ cluster:
   # shards: 1
 
   # With "2:/", splits avoid parting keys that are equal up to their second "/", such as user/17/profile
-  # and user/17/cart, so that their transactions stay cheap. See docs/placement.md.
+  # and user/17/cart, so that their transactions stay cheap. See docs/operate/placement.md.
   # keep-together: unset
 
   # Copies of each shard, once there are nodes for them.
@@ -44,7 +44,7 @@ node:
   # Relative to the working directory, which is /var/lib/silkkv under systemd.
   data-dir: data
 
-  # Needed for addresses that other machines reach, unless TLS is set up (docs/tls.md).
+  # Needed for addresses that other machines reach, unless TLS is set up (docs/operate/tls.md).
   # Anybody can then read and write, so use a trusted network.
   # allow-non-loopback: false
 

@@ -17,12 +17,12 @@ cluster:
   bootstrap: true
   shards: 4
 
-# More of node.yaml, e.g. {requests: {slow-millis: 250}}. See docs/configuration.md.
+# More of node.yaml, e.g. {requests: {slow-millis: 250}}. See docs/reference/settings.md.
 settings: {}
 
 # The first three pods found the cluster, and further ones join it. Auto keeps the pods that there
 # are, and is 3 at first. A lower number is refused for pods that were not drained: see
-# docs/containers.md#remove-a-pod.
+# docs/operate/kubernetes.md#remove-a-pod.
 replicas: auto
 
 # Objects outside the namespace: a policy that refuses to drop undrained pods also in a rollback or
@@ -50,7 +50,7 @@ podAnnotations: {}
 serviceAnnotations: {}
 
 # The claims of each pod. Kubernetes refuses to change them in a StatefulSet that exists.
-# An empty storageClass is the cluster's default. See docs/volumes.md.
+# An empty storageClass is the cluster's default. See docs/operate/disks.md.
 volumes:
   data: {size: 20Gi, storageClass: ""}
   # A volume for the Raft logs, so that compactions do not delay their fsync.
@@ -72,7 +72,7 @@ tls:
   certManager: auto
 
 # Serves Redis clients at silkkv-resp:6379. They need TLS and a token as their password, if the
-# cluster requires those. See docs/redis.md.
+# cluster requires those. See docs/develop/redis.md.
 gateway:
   enabled: false
   replicas: 2
@@ -112,7 +112,7 @@ backup:
       requests: {cpu: 500m, memory: 1Gi}
       limits: {memory: 1Gi}
 
-  # A backup each night. See docs/backup.md.
+  # A backup each night. See docs/operate/backup.md.
   nightly:
     enabled: false
     # Required, e.g. s3://my-bucket/prod.

@@ -20,28 +20,28 @@ tests:
           - exp_labels: {instance: n1, group: "2", severity: warning}
             exp_annotations:
               summary: n1 applies the log of group 2 12 s late
-              runbook: docs/runbooks.md#applylag
+              runbook: docs/operate/runbooks.md#applylag
       - alertname: CommitsStalled
         eval_time: 2m
         exp_alerts:
           - exp_labels: {group: "2", severity: critical}
             exp_annotations:
               summary: group 2 has a leader and writes to commit, but commits none
-              runbook: docs/runbooks.md#commitsstalled
+              runbook: docs/operate/runbooks.md#commitsstalled
       - alertname: NodeSlow
         eval_time: 2m
         exp_alerts:
           - exp_labels: {instance: n1, reason: cpu, severity: warning}
             exp_annotations:
               summary: "n1 is slower than the other nodes: cpu"
-              runbook: docs/runbooks.md#nodeslow
+              runbook: docs/operate/runbooks.md#nodeslow
       - alertname: LinkCut
         eval_time: 2m
         exp_alerts:
           - exp_labels: {instance: n1, severity: warning}
             exp_annotations:
               summary: n1 cannot reach a node that others can reach
-              runbook: docs/runbooks.md#linkcut
+              runbook: docs/operate/runbooks.md#linkcut
   - name: overload that lasts, with or without refusals, but no burst
     interval: 30s
     input_series:
@@ -55,8 +55,8 @@ tests:
           - exp_labels: {instance: n1, severity: warning}
             exp_annotations:
               summary: n1 refuses calls, or lets them wait long
-              runbook: docs/runbooks.md#overloaded
+              runbook: docs/operate/runbooks.md#overloaded
           - exp_labels: {instance: n3, severity: warning}
             exp_annotations:
               summary: n3 refuses calls, or lets them wait long
-              runbook: docs/runbooks.md#overloaded
+              runbook: docs/operate/runbooks.md#overloaded

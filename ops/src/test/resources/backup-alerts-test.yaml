@@ -17,7 +17,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: the last backup or restore point is 1d 2h 55m 0s old
-              runbook: docs/runbooks.md#backupold
+              runbook: docs/operate/runbooks.md#backupold
       - {alertname: BackupOld, eval_time: 27h30m}
   - name: restore points that stop after half an hour, beside a node with an old copy
     interval: 1m
@@ -32,7 +32,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: the last restore point is 20m 0s old
-              runbook: docs/runbooks.md#restorepointold
+              runbook: docs/operate/runbooks.md#restorepointold
   - name: restore points go on, but the base that is due at 1:00 takes until 4:00
     interval: 5m
     input_series:
@@ -47,5 +47,5 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: a base backup has been due for 2h 30m 0s
-              runbook: docs/runbooks.md#basebackuplate
+              runbook: docs/operate/runbooks.md#basebackuplate
       - {alertname: BaseBackupLate, eval_time: 4h10m}

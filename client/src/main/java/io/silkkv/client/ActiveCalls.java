@@ -155,7 +155,7 @@ final class ActiveCalls implements WriteOrder.Calls {
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
       context.sessions().finish(write.ticket());
     }
-    if (operation.hasRoom()) {
+    if (operation.holdsPermit()) {
       limit.release(operation.weight());
     }
     completion.run();

@@ -107,7 +107,7 @@ final class Attempt {
   /**
    * Marks it as sent to any replica, because the leader that it needs is unknown or unreachable.
    */
-  void markMakeshift() {
+  void markFallback() {
     fallback = true;
   }
 

@@ -14,7 +14,7 @@ record CallContext(
     CallWindows windows,
     RetryBudget budget,
     Hedges hedges,
-    Liveness liveness) {
+    AttemptMonitor liveness) {
 
   /** The client's clock, in nanoseconds. */
   long now() {

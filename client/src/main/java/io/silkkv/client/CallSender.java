@@ -1,9 +1,9 @@
 package io.silkkv.client;
 
-import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.TrafficClass;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 final class CallSender {
   private final CallContext context;
   private final ActiveCalls calls;
-  private final NodeChoice nodes;
+  private final NodeSelector nodes;
   private long lastCallId;
 
-  CallSender(CallContext context, ActiveCalls calls, NodeChoice nodes) {
+  CallSender(CallContext context, ActiveCalls calls, NodeSelector nodes) {
     this.context = context;
     this.calls = calls;
     this.nodes = nodes;
@@ -56,7 +56,7 @@ final class CallSender {
     Shard shard = operation.target(map);
     CallWindow window = context.windows().of(operation, shard);
     if (operation instanceof WriteOperation<?> write
-        && write.metContention()
+        && write.wasContended()
         && write.isTooLate(context.now(), window.latencyNanos(context.now()))) {
       calls.expire(operation);
       return;
@@ -110,7 +110,7 @@ final class CallSender {
     StreamCall.Builder call = StreamCall.newBuilder().setCallId(++lastCallId);
     operation.fill(call, header.build());
     StreamCall request = call.build();
-    Link link = context.options().bulk().apart() ? Link.of(request) : Link.SHORT;
+    TrafficClass link = context.options().bulk().apart() ? TrafficClass.of(request) : TrafficClass.SHORT;
     NodeStream stream = context.streams().forCall(request, address, link);
     Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, window, now);
     boolean needsLeader = !mode.spreads() && operation.wantedNode() == null;
@@ -118,7 +118,7 @@ final class CallSender {
     if (needsLeader
         && !node.nodeId().equals(leader)
         && context.routes().reachableLeader(shard) == null) {
-      attempt.markMakeshift();
+      attempt.markFallback();
     }
     return attempt;
   }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class CallWindow {
   /** The lowest limit. Twice as many calls in flight are still too few to cause their latency. */
-  static final int LEAST_CALLS = 8;
+  static final int MIN_CALLS = 8;
 
   /** A call may queue for one part in this many of its timeout. Nodes shed from a third on. */
   private static final int QUEUE_DIVISOR = 4;
@@ -85,7 +85,7 @@ final class CallWindow {
     return limit != Integer.MAX_VALUE;
   }
 
-  boolean hasRoom() {
+  boolean hasCapacity() {
     return inFlight < limit;
   }
 
@@ -108,7 +108,7 @@ final class CallWindow {
   void answered(Sample call, long nowNanos) {
     answeredNanos = nowNanos;
     baseNanos =
-        Math.min(call.ahead() <= 2 * LEAST_CALLS ? attemptNanos : baseNanos, call.tookNanos());
+        Math.min(call.ahead() <= 2 * MIN_CALLS ? attemptNanos : baseNanos, call.tookNanos());
     if (call.tookNanos() >= targetNanos(call)) {
       unanswered(call, nowNanos);
       return;
@@ -169,7 +169,7 @@ final class CallWindow {
       congestedNanos = nowNanos;
       // Amid a batch of replies few calls are in flight, but those that wait take their places.
       int used = Math.min(limit, inFlight + held.size());
-      limit = Math.max(LEAST_CALLS, (int) (AFTER_REFUSAL * used));
+      limit = Math.max(MIN_CALLS, (int) (AFTER_REFUSAL * used));
     }
   }
 
@@ -187,7 +187,7 @@ final class CallWindow {
   private int enough(Sample call) {
     // The constant part evens out the windows of clients, whoever came first.
     return (int)
-        (LEAST_CALLS + (double) call.ahead() * targetNanos(call) / Math.max(1, call.tookNanos()));
+        (MIN_CALLS + (double) call.ahead() * targetNanos(call) / Math.max(1, call.tookNanos()));
   }
 
   /** How long a call takes now; 0 when that is unknown. */

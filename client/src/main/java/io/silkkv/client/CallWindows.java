@@ -76,7 +76,7 @@ final class CallWindows {
 
   /** Whether the call may be sent. If not, it waits in the window. */
   boolean admits(CallWindow window, Operation<?> operation) {
-    if ((window.hasRoom() && (window.held().isEmpty() || operation == released))
+    if ((window.hasCapacity() && (window.held().isEmpty() || operation == released))
         || operation.isHousekeeping()) {
       return true;
     }
@@ -154,7 +154,7 @@ final class CallWindows {
     releaseScheduled = false;
     long now = nanoTime.getAsLong();
     for (CallWindow window : List.copyOf(windows.values())) {
-      window.held().release(window::hasRoom, now, window.latencyNanos(now), this::resume);
+      window.held().release(window::hasCapacity, now, window.latencyNanos(now), this::resume);
     }
   }
 

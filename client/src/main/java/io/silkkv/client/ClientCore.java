@@ -27,7 +27,7 @@ final class ClientCore {
   private final ClientLoop loop;
   private final Callbacks callbacks;
   private final IoThreads threads;
-  private final Dispatcher dispatcher;
+  private final IoThread mainThread;
   private final Timers timers;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -38,7 +38,7 @@ final class ClientCore {
     this.callbacks = new Callbacks(runtime.callbackThreads(), loop::whenIdle, loop::wake);
     this.limit = new InFlightLimit(options.maxInFlightCalls(), options.maxInFlightBytes());
     this.threads = new IoThreads(loop, runtime, options, limit, callbacks::allowThreads);
-    this.dispatcher = threads.main();
+    this.mainThread = threads.main();
     this.timers = new Timers(loop, new RetryPolicy(runtime.random()));
   }
 
@@ -78,7 +78,7 @@ final class ClientCore {
 
   /** Only for the I/O thread; null before the first call. */
   @Nullable ShardMap map() {
-    return dispatcher.map();
+    return mainThread.map();
   }
 
   /** See {@link KvClient#connect}. */
@@ -87,10 +87,10 @@ final class ClientCore {
       throw new KvException.Closed(false);
     }
     CompletableFuture<Void> onLoop = new CompletableFuture<>();
-    CompletableFuture<Void> loaded = onLoop.thenCompose(started -> dispatcher.loadMap());
+    CompletableFuture<Void> loaded = onLoop.thenCompose(started -> mainThread.loadMap());
     try {
       loop.execute(() -> onLoop.complete(null));
-      FirstUses.run();
+      RoutingWarmUp.run();
       loaded.get(timeoutNanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException ended) {
       throw new KvException.Closed(false);
@@ -106,8 +106,8 @@ final class ClientCore {
   }
 
   /** A watch that is not open yet. */
-  WatchRun watchRun(WatchOptions what, long deadlineNanos) {
-    return new WatchRun(this, dispatcher.watches(), what, deadlineNanos);
+  WatchDriver watchRun(WatchOptions what, long deadlineNanos) {
+    return new WatchDriver(this, mainThread.watches(), what, deadlineNanos);
   }
 
   /** Where the application's code runs, and may block. */
@@ -247,7 +247,7 @@ final class ClientCore {
       return CompletableFuture.failedFuture(new KvException.Closed(false));
     }
     operation.ofTheClient();
-    dispatcher.begin(operation);
+    mainThread.begin(operation);
     return operation.future();
   }
 
@@ -333,9 +333,9 @@ final class ClientCore {
   private void start(Operation<?> operation) {
     try {
       if (!closed.get()) {
-        Dispatcher starter = threads.starterOf(operation);
+        IoThread starter = threads.starterOf(operation);
         Runnable start = () -> starter.start(operation);
-        if (starter == dispatcher && CallFuture.inCallback() && !operation.isAwaited()) {
+        if (starter == mainThread && CallFuture.inCallback() && !operation.isAwaited()) {
           loop.executeWhenAwake(start);
           if (!callbacks.wakesLater()) {
             loop.wake();
@@ -348,7 +348,7 @@ final class ClientCore {
     } catch (RejectedExecutionException ended) {
       // Closed in the meantime; the caller learns it below.
     }
-    if (operation.hasRoom()) {
+    if (operation.holdsPermit()) {
       limit.release(operation.weight());
     }
     operation.future().completeExceptionally(new KvException.Closed(false));

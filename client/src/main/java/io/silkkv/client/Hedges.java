@@ -21,7 +21,7 @@ final class Hedges {
   private final boolean on;
   private final RetryBudget budget;
   private final LongSupplier nanoTime;
-  private final NodeChoice nodes;
+  private final NodeSelector nodes;
   private final BiConsumer<Attempt, NodeInfo> send;
   private final Map<ReadMode.Kind, SlowReads> gets = new EnumMap<>(ReadMode.Kind.class);
   private final Map<ReadMode.Kind, SlowReads> batchGets = new EnumMap<>(ReadMode.Kind.class);
@@ -37,7 +37,7 @@ final class Hedges {
   Hedges(
       boolean on,
       RetryBudget budget,
-      NodeChoice nodes,
+      NodeSelector nodes,
       LongSupplier nanoTime,
       ObjLongConsumer<Runnable> timer,
       BiConsumer<Attempt, NodeInfo> send) {
@@ -88,7 +88,7 @@ final class Hedges {
   private void hedge(Attempt slow) {
     if (!budget.allowsHedge()
         || slow.operation().isObsolete()
-        || !slow.window().hasRoom()
+        || !slow.window().hasCapacity()
         || slow.window().refusedSince(nanoTime.getAsLong() - COOLDOWN_NANOS)) {
       return;
     }

@@ -34,7 +34,7 @@ final class IoThreads {
   private final ClientOptions options;
   private final InFlightLimit limit;
   private final IntConsumer widthChanged;
-  private final Dispatcher main;
+  private final IoThread main;
 
   /** Confined to the main thread. */
   private final WriteOrder order;
@@ -42,10 +42,10 @@ final class IoThreads {
   private final AtomicInteger calls = new AtomicInteger();
 
   /** They stay until the client is closed. Only the main thread adds to them after the start. */
-  private final List<Dispatcher> workers = new CopyOnWriteArrayList<>();
+  private final List<IoThread> workers = new CopyOnWriteArrayList<>();
 
   /** Workers that have reached the cluster. A node at its limit of connections may refuse one. */
-  private final CopyOnWriteArrayList<Dispatcher> connected = new CopyOnWriteArrayList<>();
+  private final CopyOnWriteArrayList<IoThread> connected = new CopyOnWriteArrayList<>();
 
   /** How many of those should get calls. Below two, none does. Written by the main thread. */
   private volatile int width;
@@ -68,7 +68,7 @@ final class IoThreads {
     this.options = options;
     this.limit = limit;
     this.widthChanged = widthChanged;
-    this.main = new Dispatcher(mainLoop, runtime, options, limit, this);
+    this.main = new IoThread(mainLoop, runtime, options, limit, this);
     this.order = new WriteOrder(main.calls(), this::send, mainLoop);
     if (!options.threads().onDemand()) {
       use(options.threads().count());
@@ -76,7 +76,7 @@ final class IoThreads {
     }
   }
 
-  Dispatcher main() {
+  IoThread main() {
     return main;
   }
 
@@ -85,13 +85,13 @@ final class IoThreads {
   }
 
   /** Where a new call starts. */
-  Dispatcher starterOf(Operation<?> operation) {
+  IoThread starterOf(Operation<?> operation) {
     return operation.isWrite() ? main : senderOf(operation);
   }
 
   /** Passes a write that has left the order to the thread that sends it. On the main thread. */
   private void send(WriteOperation<?> write) {
-    Dispatcher thread = senderOf(write);
+    IoThread thread = senderOf(write);
     if (thread == main) {
       main.sender().dispatch(write);
     } else if (main.calls().handOver(write)) {
@@ -100,7 +100,7 @@ final class IoThreads {
   }
 
   /** Who sends a call that may go now. */
-  private Dispatcher senderOf(Operation<?> operation) {
+  private IoThread senderOf(Operation<?> operation) {
     // A scan's snapshot belongs to its connection, and large writes share one window.
     if (options.threads().count() < 2
         || !operation.isMovable()
@@ -117,7 +117,7 @@ final class IoThreads {
   }
 
   /** See {@link WriteOrder#ended}. Called on the sender's thread, before the caller learns it. */
-  void ended(Dispatcher sender, WriteOperation<?> write, FenceOperation.@Nullable Target doubt) {
+  void ended(IoThread sender, WriteOperation<?> write, FenceOperation.@Nullable Target doubt) {
     if (sender == main) {
       order.ended(write, doubt);
     } else {
@@ -159,13 +159,13 @@ final class IoThreads {
   private void use(int threads) {
     while (threads > 1 && workers.size() < threads) {
       ClientRuntime own = runtime.withRandom(new SplittableRandom(runtime.random().nextLong()));
-      workers.add(new Dispatcher(runtime.loops().get(), own, options, limit, this));
+      workers.add(new IoThread(runtime.loops().get(), own, options, limit, this));
     }
     width = threads;
     widthChanged.accept(threads);
   }
 
-  private void connect(Dispatcher worker) {
+  private void connect(IoThread worker) {
     var unused = worker.loadMap().thenRun(() -> connected.addIfAbsent(worker));
   }
 
@@ -180,7 +180,7 @@ final class IoThreads {
   void awaitEnd(long nanos) throws InterruptedException {
     long deadline = runtime.nanoTime().getAsLong() + nanos;
     main.loop().awaitEnd(nanos);
-    for (Dispatcher worker : workers) {
+    for (IoThread worker : workers) {
       worker.loop().awaitEnd(Math.max(0, deadline - runtime.nanoTime().getAsLong()));
     }
   }

@@ -26,20 +26,20 @@ import org.jspecify.annotations.Nullable;
  * once the function has ended.
  */
 public final class KvTransaction implements Reads {
-  private final RunSource source;
+  private final ReadSource source;
 
   /** Keys as of one moment, with which the run before this one ended. */
   private final Map<ByteString, Optional<KvEntry>> snapshot;
 
   @GuardedBy("this")
-  private final RunReads reads = new RunReads();
+  private final ReadSet reads = new ReadSet();
 
   @GuardedBy("this")
-  private final RunWrites writes = new RunWrites();
+  private final WriteSet writes = new WriteSet();
 
   /** Scans that have not ended, and began after the last write. */
   @GuardedBy("this")
-  private final Set<RunScan> scanning = new HashSet<>();
+  private final Set<TransactionScan> scanning = new HashSet<>();
 
   @GuardedBy("this")
   private final List<KvLock> locks = new ArrayList<>();
@@ -53,7 +53,7 @@ public final class KvTransaction implements Reads {
   @GuardedBy("this")
   private boolean ended;
 
-  KvTransaction(RunSource source, Map<ByteString, Optional<KvEntry>> snapshot) {
+  KvTransaction(ReadSource source, Map<ByteString, Optional<KvEntry>> snapshot) {
     this.source = source;
     this.snapshot = snapshot;
   }
@@ -112,7 +112,7 @@ public final class KvTransaction implements Reads {
    */
   @Override
   public List<KvEntry> scan(ScanOptions options) {
-    RunScan scan = begin(options);
+    TransactionScan scan = begin(options);
     ScanOptions lacking = advance(scan);
     while (lacking != null) {
       lacking = advance(scan, lacking, source.firstPage(lacking));
@@ -128,7 +128,7 @@ public final class KvTransaction implements Reads {
         .thenCompose(scan -> finish(scan, advance(scan)));
   }
 
-  private CompletableFuture<List<KvEntry>> finish(RunScan scan, @Nullable ScanOptions lacking) {
+  private CompletableFuture<List<KvEntry>> finish(TransactionScan scan, @Nullable ScanOptions lacking) {
     return lacking == null
         ? CompletableFuture.completedFuture(scan.entries())
         : source
@@ -276,12 +276,12 @@ public final class KvTransaction implements Reads {
    * @param change the run's writes to it before that
    * @param lacking whether it must be fetched
    */
-  private record Wanted(ByteString key, RunWrites.Change change, boolean lacking) {}
+  private record Wanted(ByteString key, WriteSet.Change change, boolean lacking) {}
 
   private synchronized Wanted want(byte[] key) {
     checkRunning();
     ByteString copy = ByteString.copyFrom(key);
-    RunWrites.Change change = writes.of(copy);
+    WriteSet.Change change = writes.of(copy);
     Optional<KvEntry> earlier = snapshot.get(copy);
     if (earlier != null && !change.overwrites() && !reads.has(copy)) {
       reads.add(copy, earlier);
@@ -308,14 +308,14 @@ public final class KvTransaction implements Reads {
     return wanted.change().apply(reads.read(wanted.key(), true), true);
   }
 
-  private synchronized RunScan begin(ScanOptions options) {
+  private synchronized TransactionScan begin(ScanOptions options) {
     checkRunning();
-    RunScan scan = new RunScan(options, reads, writes);
+    TransactionScan scan = new TransactionScan(options, reads, writes);
     scanning.add(scan);
     return scan;
   }
 
-  private synchronized @Nullable ScanOptions advance(RunScan scan) {
+  private synchronized @Nullable ScanOptions advance(TransactionScan scan) {
     checkRunning();
     ScanOptions lacking = scan.advance();
     if (lacking == null) {
@@ -325,7 +325,7 @@ public final class KvTransaction implements Reads {
   }
 
   private synchronized @Nullable ScanOptions advance(
-      RunScan scan, ScanOptions asked, ScanPageOperation.Page page) {
+      TransactionScan scan, ScanOptions asked, ScanPageOperation.Page page) {
     checkRunning();
     scan.add(asked, page);
     return advance(scan);
@@ -334,7 +334,7 @@ public final class KvTransaction implements Reads {
   private synchronized void write(Consumer<KvBatch> change) {
     checkRunning();
     change.accept(batch);
-    scanning.forEach(RunScan::ignoreLaterWrites);
+    scanning.forEach(TransactionScan::ignoreLaterWrites);
     scanning.clear();
     writes.add(batch.lastChange());
   }
@@ -440,7 +440,7 @@ public final class KvTransaction implements Reads {
   }
 
   /** The next run. It reads from this one's snapshot, so writers cannot starve a reader. */
-  synchronized KvTransaction again(RunSource next) {
+  synchronized KvTransaction again(ReadSource next) {
     return new KvTransaction(next, Map.copyOf(nextSnapshot));
   }
 

@@ -212,7 +212,7 @@ public final class KvWatch implements AutoCloseable {
     token = next.event().token();
     queuedBytes -= next.bytes();
     takenBytes += next.bytes();
-    if (takenBytes >= WatchRun.WINDOW_BYTES / 4) {
+    if (takenBytes >= WatchDriver.WINDOW_BYTES / 4) {
       takenBytes = 0;
       source.grantCredit();
     }

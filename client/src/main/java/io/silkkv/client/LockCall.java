@@ -201,7 +201,7 @@ final class LockCall<T> extends CompoundCall<T> {
       return;
     }
     watching = true;
-    WatchRun run = core.watchRun(WatchOptions.key(key), deadlineNanos);
+    WatchDriver run = core.watchRun(WatchOptions.key(key), deadlineNanos);
     var unused = run.start().thenAccept(this::listen);
     var unusedEnd = outcome.whenComplete((value, failure) -> run.cancel());
   }

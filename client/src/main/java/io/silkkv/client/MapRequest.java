@@ -4,7 +4,7 @@ import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.router.KvErrors;
-import io.silkkv.router.Link;
+import io.silkkv.router.TrafficClass;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
@@ -58,7 +58,7 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
       GetShardMapRequest request,
       ClientLoop loop,
       StreamObserver<GetShardMapResponse> answer) {
-    MapRequest sent = new MapRequest(streams, streams.at(address, Link.SHORT), loop, answer);
+    MapRequest sent = new MapRequest(streams, streams.at(address, TrafficClass.SHORT), loop, answer);
     ClientCalls.asyncUnaryCall(sent.call, request, sent);
     sent.giveUpAfter(TIMEOUT_NANOS);
   }

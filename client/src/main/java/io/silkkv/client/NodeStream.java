@@ -7,7 +7,7 @@ import io.grpc.Status;
 import io.silkkv.router.CallFailures;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
-import io.silkkv.router.Link;
+import io.silkkv.router.TrafficClass;
 import io.silkkv.router.names.Addressee;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
@@ -315,7 +315,7 @@ final class NodeStream {
     Connection opened = new Connection(call, nanoTime.getAsLong());
     connection = opened;
     Metadata headers = new Metadata();
-    headers.put(Link.TELL_RECEIVING, "1");
+    headers.put(TrafficClass.TELL_RECEIVING, "1");
     call.start(opened, headers);
     call.request(1);
     return opened;

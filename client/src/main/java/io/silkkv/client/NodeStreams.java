@@ -1,9 +1,9 @@
 package io.silkkv.client;
 
 import io.silkkv.router.HostPort;
-import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.TrafficClass;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
@@ -46,7 +46,7 @@ final class NodeStreams {
   private final List<String> allowed;
 
   private final LongSupplier nanoTime;
-  private final LeftStreams retired;
+  private final RetiredStreams retired;
 
   /** Those of the map. Each has one node, so a new connection would gain nothing. */
   private Set<String> nodeAddresses = Set.of();
@@ -57,7 +57,7 @@ final class NodeStreams {
       ClientLoop loop,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.retired = new LeftStreams(loop, nanoTime);
+    this.retired = new RetiredStreams(loop, nanoTime);
     this.opener = opener;
     this.allowed = new ArrayList<>(allowed.stream().map(HostPort::toString).toList());
   }
@@ -86,14 +86,14 @@ final class NodeStreams {
   }
 
   /** The stream to an address; made, but not connected, when it is asked for first. */
-  NodeStream at(String address, Link link) {
-    NodeStream stream = (link == Link.SHORT ? small : bulk).computeIfAbsent(address, opener);
+  NodeStream at(String address, TrafficClass link) {
+    NodeStream stream = (link == TrafficClass.SHORT ? small : bulk).computeIfAbsent(address, opener);
     NodeStream other = stream.isUsable() ? null : established(address);
     return other == null ? stream : other;
   }
 
   /** The stream that takes a call which is meant for an address. */
-  NodeStream forCall(StreamCall call, String address, Link link) {
+  NodeStream forCall(StreamCall call, String address, TrafficClass link) {
     NodeStream holder = retired.holderOf(call);
     return holder != null ? holder : at(address, link);
   }

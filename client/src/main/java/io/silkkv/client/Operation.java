@@ -160,7 +160,7 @@ abstract class Operation<T> {
   }
 
   /** Whether it holds a place in the {@link InFlightLimit}. */
-  final boolean hasRoom() {
+  final boolean holdsPermit() {
     return !own && parent() == null;
   }
 

@@ -10,7 +10,7 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 
 /** Tells a node that no read will come back for a view. */
-final class ReleaseViewOperation extends KeeperOperation<Boolean> {
+final class ReleaseViewOperation extends PinnedViewOperation<Boolean> {
 
   private final ByteString key;
 

@@ -84,17 +84,17 @@ final class ReplyHandler implements NodeStream.Replies {
   }
 
   /** Repeats a call, unless it has ended. A silent node is avoided from now on. */
-  void giveUp(Attempt attempt, Liveness.Verdict verdict) {
+  void giveUp(Attempt attempt, AttemptMonitor.Verdict verdict) {
     NodeStream stream = attempt.stream();
     long millis =
         TimeUnit.NANOSECONDS.toMillis(
-            verdict == Liveness.Verdict.TIMED_OUT
+            verdict == AttemptMonitor.Verdict.TIMED_OUT
                 ? attempt.timeoutNanos()
                 : attempt.operation().attemptNanos(context.options()));
     String why =
         "node "
             + attempt.nodeId()
-            + (verdict == Liveness.Verdict.DEPOSED
+            + (verdict == AttemptMonitor.Verdict.DEPOSED
                 ? " had not answered when the leader changed"
                 : " did not answer within " + millis + " ms");
     if (!attempt.hasEnded()) {
@@ -102,18 +102,18 @@ final class ReplyHandler implements NodeStream.Replies {
       stream.abandon(attempt);
       // Other nodes would only forward the calls of a busy leader back to it.
       boolean busy =
-          verdict == Liveness.Verdict.TIMED_OUT && attempt.nodeId().equals(attempt.awaitedLeader());
+          verdict == AttemptMonitor.Verdict.TIMED_OUT && attempt.nodeId().equals(attempt.awaitedLeader());
       Reason reason = busy ? Reason.DEADLINE_EXCEEDED : Reason.UNAVAILABLE;
-      if (verdict == Liveness.Verdict.TIMED_OUT) {
+      if (verdict == AttemptMonitor.Verdict.TIMED_OUT) {
         attempt.operation().chargeToken();
       }
       attemptFailed(attempt, KvErrors.detail(reason, applied, why));
-      if (verdict == Liveness.Verdict.DEPOSED) {
+      if (verdict == AttemptMonitor.Verdict.DEPOSED) {
         // The node that forwarded the call may be the new leader.
         attempt.operation().avoid(null);
       }
     }
-    if (verdict == Liveness.Verdict.SILENT) {
+    if (verdict == AttemptMonitor.Verdict.SILENT) {
       context.streams().markUnreachable(stream.address());
       stream.reset(why);
     }

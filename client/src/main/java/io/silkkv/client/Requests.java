@@ -97,9 +97,9 @@ final class Requests {
   /** Deletes a range, shard by shard. */
   private static WriteOperation<Boolean> deletion(
       ByteString start, @Nullable ByteString end, long deadlineNanos, long nanosPerShard) {
-    WriteRequest request = RangeDeletion.request(start, end);
+    WriteRequest request = ShardwiseDelete.request(start, end);
     refuse(LIMITS.check(request));
-    var range = new RangeDeletion(start, end, nanosPerShard);
+    var range = new ShardwiseDelete(start, end, nanosPerShard);
     return new WriteOperation<>(request, range, WriteResponse::getApplied, deadlineNanos);
   }
 

@@ -106,7 +106,7 @@ final class Retries {
   private void reroute(Operation<?> operation, Attempt attempt, ShardMap map, ErrorDetail failure) {
     // All calls in flight are refused together, and the first refusal heals the map for the rest.
     boolean healed =
-        !operation.target(map).equals(attempt.shard()) || routes.heal(attempt.shard(), failure);
+        !operation.target(map).equals(attempt.shard()) || routes.patch(attempt.shard(), failure);
     boolean wrongNode = !healed && failure.getReason() != Reason.STALE_EPOCH;
     operation.avoid(wrongNode ? attempt.nodeId() : null);
     if (!healed && failure.getReason() != Reason.NOT_LEADER) {

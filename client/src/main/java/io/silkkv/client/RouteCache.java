@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's copy of the shard map and of its {@link Leaders}. The {@link MapLoader} fills it,
+ * The client's copy of the shard map and of its {@link LeaderCache}. The {@link MapLoader} fills it,
  * and the routing in errors patches it. Confined to the I/O thread.
  */
 final class RouteCache {
   private final NodeAddresses addresses;
   private final NodeStreams streams;
   private final Consumer<ShardMap> changed;
-  private final Leaders leaders = new Leaders();
+  private final LeaderCache leaders = new LeaderCache();
   private @Nullable ShardMap map;
 
   /** The map as a node gave it, before errors patched it: changes apply to this one. */
@@ -62,7 +62,7 @@ final class RouteCache {
   }
 
   /** Takes the routing in an error; false when only a refresh helps. */
-  boolean heal(Shard shard, ErrorDetail failure) {
+  boolean patch(Shard shard, ErrorDetail failure) {
     ShardMap known = map;
     if (known == null) {
       return false;

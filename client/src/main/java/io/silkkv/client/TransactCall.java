@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract sealed class TransactCall<T> extends CompoundCall<T> {
   final KvClient client;
-  final RunSource newest;
+  final ReadSource newest;
   final long callNanos;
   private final long deadlineNanos;
 
@@ -41,13 +41,13 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
   private TransactCall(ClientCore core, long deadlineNanos) {
     super(core, "transact");
     this.client = new KvClient(core, deadlineNanos, ReadMode.LEADER);
-    this.newest = new RunSource.Newest(core, client, deadlineNanos);
+    this.newest = new ReadSource.Newest(core, client, deadlineNanos);
     this.callNanos = deadlineNanos;
     this.deadlineNanos = core.deadlineAfter(deadlineNanos);
   }
 
   static KvTransaction runOn(KvView view) {
-    return new KvTransaction(new RunSource.OfView(view), Map.of());
+    return new KvTransaction(new ReadSource.OfView(view), Map.of());
   }
 
   final CheckOperation check(KvBatch batch) {

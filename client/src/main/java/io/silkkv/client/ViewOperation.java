@@ -11,7 +11,7 @@ import io.silkkv.v1.StreamReply;
  * A batch get or a page from a {@link KvView}. It does not wait for the view's node to come back,
  * since the function can run again at another.
  */
-final class ViewOperation<T> extends KeeperOperation<T> {
+final class ViewOperation<T> extends PinnedViewOperation<T> {
   private final Operation<T> read;
 
   /**

@@ -26,7 +26,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   private final TransferTime transfer;
   private final ClientCall<WatchRequest, WatchResponse> call;
   private final WatchStreams streams;
-  private final Map<Long, WatchRun> runs = new LinkedHashMap<>();
+  private final Map<Long, WatchDriver> runs = new LinkedHashMap<>();
   private long lastId;
   private boolean ended;
 
@@ -67,7 +67,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   }
 
   /** Returns the id of the watch here. */
-  long add(WatchRun run) {
+  long add(WatchDriver run) {
     runs.put(++lastId, run);
     return lastId;
   }
@@ -100,7 +100,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     silentNanos = 0;
     transferNanos = transfer.totalNanos();
     for (WatchUpdate update : response.getUpdatesList()) {
-      WatchRun run = runs.get(update.getWatchId());
+      WatchDriver run = runs.get(update.getWatchId());
       if (run != null && update.hasError()) {
         refused(run, update);
       } else if (run != null) {
@@ -115,7 +115,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
   }
 
-  private void refused(WatchRun run, WatchUpdate update) {
+  private void refused(WatchDriver run, WatchUpdate update) {
     ErrorDetail error = update.getError();
     streams.avoid(address);
     if (error.getReason() == Reason.UNAUTHENTICATED) {
@@ -158,7 +158,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     ended = true;
     call.cancel("its watches have ended", null);
     streams.ended(this);
-    List<WatchRun> left = List.copyOf(runs.values());
+    List<WatchDriver> left = List.copyOf(runs.values());
     runs.clear();
     left.forEach(run -> run.failed(why));
   }

@@ -3,9 +3,9 @@ package io.silkkv.client;
 import com.google.protobuf.ByteString;
 import io.silkkv.router.HostPort;
 import io.silkkv.router.KvErrors;
-import io.silkkv.router.Link;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.TrafficClass;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class WatchStreams {
   /** Spreads clients over the replicas, and keeps the watches of each together. */
   private final int favourite;
 
-  private final Set<WatchRun> runs = new LinkedHashSet<>();
+  private final Set<WatchDriver> runs = new LinkedHashSet<>();
   private final Map<String, WatchStream> streams = new HashMap<>();
 
   /** By address, a stream on a retired connection. It keeps the watches that it serves. */
@@ -71,7 +71,7 @@ final class WatchStreams {
     this.favourite = favourite;
   }
 
-  void start(WatchRun run) {
+  void start(WatchDriver run) {
     try {
       loop.execute(
           () -> {
@@ -130,7 +130,7 @@ final class WatchStreams {
     }
     retireWithConnection(address);
     return streams.computeIfAbsent(
-        address, at -> WatchStream.open(at, nodes.at(at, Link.BULK), this));
+        address, at -> WatchStream.open(at, nodes.at(at, TrafficClass.BULK), this));
   }
 
   private void retireWithConnection(String address) {
@@ -163,21 +163,21 @@ final class WatchStreams {
     failedAt.put(address, ++failures);
   }
 
-  void served(WatchStream stream, WatchRun run) {
+  void served(WatchStream stream, WatchDriver run) {
     nodes.served(stream.node(), need(run));
   }
 
   /** See {@link NodeStreams#refused}. */
-  void refused(WatchStream stream, WatchRun run) {
+  void refused(WatchStream stream, WatchDriver run) {
     nodes.refused(stream.node(), need(run));
   }
 
   /** A watch has waited so long in vain. */
-  void unserved(WatchStream stream, WatchRun run, long waitedNanos) {
+  void unserved(WatchStream stream, WatchDriver run, long waitedNanos) {
     nodes.unserved(stream.node(), need(run), waitedNanos);
   }
 
-  private Need need(WatchRun run) {
+  private Need need(WatchDriver run) {
     ShardMap map = routes.map();
     return new Need(Need.Kind.WATCH, map == null ? 0 : map.find(run.key()).groupNumber());
   }
@@ -187,7 +187,7 @@ final class WatchStreams {
     streams.remove(stream.address(), stream);
   }
 
-  void ended(WatchRun run) {
+  void ended(WatchDriver run) {
     runs.remove(run);
   }
 

@@ -32,7 +32,7 @@ final class WriteOperation<T> extends Operation<T> {
 
   private static final long MAX_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final @Nullable RangeDeletion range;
+  private final @Nullable ShardwiseDelete range;
   private final Function<WriteResponse, T> outcome;
   private final WriteKeys keys;
 
@@ -62,7 +62,7 @@ final class WriteOperation<T> extends Operation<T> {
    */
   WriteOperation(
       WriteRequest request,
-      @Nullable RangeDeletion range,
+      @Nullable ShardwiseDelete range,
       Function<WriteResponse, T> outcome,
       long deadlineNanos) {
     super(deadlineNanos, request.getSerializedSize());
@@ -166,13 +166,13 @@ final class WriteOperation<T> extends Operation<T> {
 
   @Override
   boolean lacksTime(long nowNanos, long latencyNanos) {
-    return metContention()
+    return wasContended()
         ? isTooLate(nowNanos, latencyNanos)
         : super.lacksTime(nowNanos, latencyNanos);
   }
 
   /** Whether a node refused the last attempt because of other calls. */
-  boolean metContention() {
+  boolean wasContended() {
     ErrorDetail last = lastFailure();
     return last != null && CONTENTION.contains(last.getReason());
   }

@@ -32,7 +32,7 @@ class CallWindowTest {
         window.answered(sample(sent.sentNanos(), now - sent.sentNanos(), sent.ahead()), now);
         window.leave();
       }
-      for (int call = 0; call < offered && window.hasRoom(); call++) {
+      for (int call = 0; call < offered && window.hasCapacity(); call++) {
         atNode.add(sample(now, 0, window.enter()));
       }
     }
@@ -48,13 +48,13 @@ class CallWindowTest {
   private void limitTo(int calls) {
     window.answered(sample(0, 0, 1), 0);
     // At exactly the target, the calls ahead and the constant part are enough.
-    window.unanswered(sample(0, 1_000 * MILLI, calls - CallWindow.LEAST_CALLS), 0);
+    window.unanswered(sample(0, 1_000 * MILLI, calls - CallWindow.MIN_CALLS), 0);
     assertThat(capacity()).isEqualTo(calls);
   }
 
   private int capacity() {
     int capacity = 0;
-    for (; window.hasRoom() && capacity < 100_000; capacity++) {
+    for (; window.hasCapacity() && capacity < 100_000; capacity++) {
       window.enter();
     }
     for (int i = 0; i < capacity; i++) {
@@ -71,7 +71,7 @@ class CallWindowTest {
     run(20_000, 10, 1);
 
     assertThat(run(10_000, 10, 1)).isEqualTo(10_000);
-    assertThat(atNode.size()).isBetween(queueMillis, queueMillis + 3 * CallWindow.LEAST_CALLS);
+    assertThat(atNode.size()).isBetween(queueMillis, queueMillis + 3 * CallWindow.MIN_CALLS);
   }
 
   @Test
@@ -149,7 +149,7 @@ class CallWindowTest {
 
     window.unheard(sample(MILLI, 900 * MILLI, 100), 901 * MILLI);
 
-    assertThat(capacity()).isBetween(CallWindow.LEAST_CALLS, 99);
+    assertThat(capacity()).isBetween(CallWindow.MIN_CALLS, 99);
     assertThat(window.latencyNanos(901 * MILLI)).isEqualTo(MILLI);
   }
 

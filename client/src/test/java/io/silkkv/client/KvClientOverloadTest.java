@@ -117,10 +117,10 @@ class KvClientOverloadTest {
         (node, call) ->
             call.hasWrite() && writes.incrementAndGet() > 0 ? FakeCluster.NO_REPLY : null);
     List<CompletableFuture<?>> puts = puts(CALLS - 1);
-    awaitWrites(CallWindow.LEAST_CALLS);
+    awaitWrites(CallWindow.MIN_CALLS);
 
     assertThat(client.get("a")).isPresent();
-    assertThat(writes.get()).isLessThan(2 * CallWindow.LEAST_CALLS);
+    assertThat(writes.get()).isLessThan(2 * CallWindow.MIN_CALLS);
     assertThat(puts).noneMatch(CompletableFuture::isDone);
     pass(5_000);
     assertFails(puts.get(0), true);

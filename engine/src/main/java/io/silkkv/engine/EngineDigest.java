@@ -10,6 +10,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.io.PrivateDirectories;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.volume.OfflineFileSystem;
 import java.io.IOException;

@@ -11,6 +11,7 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.VolumeException;
 import io.silkkv.engine.iterator.InternalIterator;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.rebuild.Rebuilder;
 import io.silkkv.engine.setting.EngineOption;

@@ -2,25 +2,26 @@ package io.silkkv.engine;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.DeviceBudget;
-import io.silkkv.engine.api.IoFigures;
-import io.silkkv.engine.api.IopsFigures;
+import io.silkkv.engine.api.IoStatistics;
+import io.silkkv.engine.api.IopsStatistics;
 import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.compaction.EngineClocks;
 import io.silkkv.engine.compaction.SpaceBudget;
-import io.silkkv.engine.compaction.WriteRates;
+import io.silkkv.engine.compaction.WriteController;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.maintenance.Ticker;
 import io.silkkv.engine.memtable.SlabPool;
+import io.silkkv.engine.options.IoPolicy;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.CpuClock;
 import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.EngineLoad;
 import io.silkkv.engine.scheduler.IoScheduler;
-import io.silkkv.engine.scheduler.Lane;
-import io.silkkv.engine.volume.Space;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.scheduler.JobPool;
+import io.silkkv.engine.volume.DiskSpace;
+import io.silkkv.engine.volume.VolumeSpace;
 import io.silkkv.engine.volume.Volumes;
 import io.silkkv.engine.write.MemTableBudget;
 import io.silkkv.engine.write.RangeTombstoneBudget;
@@ -58,12 +59,12 @@ public final class EngineResources implements AutoCloseable {
   private final MemTableBudget budget;
   private final RangeTombstoneBudget ranges =
       new RangeTombstoneBudget(Runtime.getRuntime().maxMemory() / RANGES_ONE_IN);
-  private final TableRoom diskSpace;
+  private final DiskSpace diskSpace;
   private final SpaceBudget spaceBudget = new SpaceBudget();
-  private final WriteRates writeRates;
+  private final WriteController writeRates;
   private final EngineClocks clocks;
   private final LongSupplier nanoTime;
-  private final Ticker heartbeat = new Ticker();
+  private final Ticker ticker = new Ticker();
 
   /** Heap bytes that open tables hold; they add and take away their own. */
   private final AtomicLong tableMemory = new AtomicLong();
@@ -146,14 +147,14 @@ public final class EngineResources implements AutoCloseable {
     this.clocks = new EngineClocks(wallClock, nanoTime, nanoTime.getAsLong());
     this.nanoTime = nanoTime;
     this.budget = new MemTableBudget(slabs, nanoTime);
-    this.diskSpace = new TableRoom(slabs::usedBytes);
-    this.writeRates = new WriteRates(slabs.budgetBytes(), slabs::usedBytes, spaceBudget, nanoTime);
+    this.diskSpace = new DiskSpace(slabs::usedBytes);
+    this.writeRates = new WriteController(slabs.budgetBytes(), slabs::usedBytes, spaceBudget, nanoTime);
     slabs.onShortage(budget::check);
-    heartbeat.add(ranges::choose);
-    heartbeat.add(
-        () -> spaceBudget.allocate(diskSpace.available(), heartbeat.writes().isInIdlePeriod()));
-    heartbeat.add(writeRates::look);
-    heartbeat.add(() -> budget.follow(heartbeat.writes().isInIdlePeriod(), io.bursts()));
+    ticker.add(ranges::choose);
+    ticker.add(
+        () -> spaceBudget.allocate(diskSpace.available(), ticker.writes().isInIdlePeriod()));
+    ticker.add(writeRates::update);
+    ticker.add(() -> budget.follow(ticker.writes().isInIdlePeriod(), io.bursts()));
     io.watchMemory(() -> slabs.budgetBytes() - slabs.usedBytes());
     this.seeds = new SplittableRandom(seed);
   }
@@ -177,11 +178,11 @@ public final class EngineResources implements AutoCloseable {
             nanoTime,
             InstantSource.system(),
             seed);
-    resources.heartbeat.start();
-    resources.cache.onShortage(resources.jobs.slot(Lane.CLEANUP, resources.cache::grow)::request);
+    resources.ticker.start();
+    resources.cache.onShortage(resources.jobs.slot(JobPool.CLEANUP, resources.cache::grow)::request);
     // As long as flushes keep up, memtables take no more.
     long ahead = options.memtableBudgetBytes() / 2;
-    resources.jobs.slot(Lane.CLEANUP, () -> resources.slabs.fill(ahead)).request();
+    resources.jobs.slot(JobPool.CLEANUP, () -> resources.slabs.fill(ahead)).request();
     return resources;
   }
 
@@ -192,7 +193,7 @@ public final class EngineResources implements AutoCloseable {
   /** See {@link SeveralVolumes#start}. */
   void spreadOver(Volumes several) {
     volumes = several;
-    heartbeat.add(several::sample);
+    ticker.add(several::sample);
   }
 
   static IoScheduler scheduler(
@@ -279,7 +280,7 @@ public final class EngineResources implements AutoCloseable {
   }
 
   /** How the volume's requests are shared now. */
-  public IopsFigures iops() {
+  public IopsStatistics iops() {
     return io.iops();
   }
 
@@ -341,7 +342,7 @@ public final class EngineResources implements AutoCloseable {
    *
    * @param space of all volumes that take tables, as of the call; asked by background threads
    */
-  public void keepWithin(Supplier<Space> space) {
+  public void keepWithin(Supplier<VolumeSpace> space) {
     diskSpace.watch(space);
   }
 
@@ -366,8 +367,8 @@ public final class EngineResources implements AutoCloseable {
   }
 
   /** What the I/O scheduler does now. */
-  public IoFigures io() {
-    return io.figures();
+  public IoStatistics io() {
+    return io.statistics();
   }
 
   /** A clock of the CPU time that this process has used, in nanoseconds; below 0 when unknown. */
@@ -416,11 +417,11 @@ public final class EngineResources implements AutoCloseable {
     return spaceBudget;
   }
 
-  WriteRates writeRates() {
+  WriteController writeRates() {
     return writeRates;
   }
 
-  TableRoom diskSpace() {
+  DiskSpace diskSpace() {
     return diskSpace;
   }
 
@@ -440,8 +441,8 @@ public final class EngineResources implements AutoCloseable {
     return tableMemory;
   }
 
-  Ticker heartbeat() {
-    return heartbeat;
+  Ticker ticker() {
+    return ticker;
   }
 
   LongSupplier nanoTime() {
@@ -471,7 +472,7 @@ public final class EngineResources implements AutoCloseable {
   /** Ends the threads and fails writes that wait for memory. Idempotent. */
   @Override
   public void close() {
-    heartbeat.close();
+    ticker.close();
     // First: jobs that wait for the volume could not end.
     io.close();
     Volumes several = volumes;

@@ -23,7 +23,7 @@ import io.silkkv.engine.compaction.CompactionDebt;
 import io.silkkv.engine.compaction.CompactionScheduler;
 import io.silkkv.engine.compaction.LevelStatistics;
 import io.silkkv.engine.compaction.LevelTargets;
-import io.silkkv.engine.compaction.WriteRates;
+import io.silkkv.engine.compaction.WriteController;
 import io.silkkv.engine.flush.FlushJob;
 import io.silkkv.engine.flush.FlushQueue;
 import io.silkkv.engine.io.IoClass;
@@ -33,17 +33,18 @@ import io.silkkv.engine.maintenance.ListenerNotifier;
 import io.silkkv.engine.maintenance.PeriodicJobs;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.memtable.MemTableRange;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.read.PublishedState;
 import io.silkkv.engine.reclaim.Reclaimer;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.EngineLoad;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.scrub.Scrubber;
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.DamagedTables;
 import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.LiveBlobFiles;
 import io.silkkv.engine.version.ObsoleteFiles;
 import io.silkkv.engine.version.ReadStatistics;
 import io.silkkv.engine.version.TableFile;
@@ -101,7 +102,7 @@ public final class LsmEngine implements StorageEngine {
   private final EngineWriter writer;
   private final RangeTombstoneBudget.Account rangeMemory;
   private final WriteStallCheck stallCheck;
-  private final WriteRates.Account rate;
+  private final WriteController.Account rate;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The first failure; the engine takes no writes after it. */
@@ -120,7 +121,7 @@ public final class LsmEngine implements StorageEngine {
     this.random = resources.newRandom();
     BackgroundJobs jobs = resources.jobs();
     this.notifier = new ListenerNotifier(listener, jobs);
-    this.deletions = jobs.slot(Lane.CLEANUP, this::deleteObsolete);
+    this.deletions = jobs.slot(JobPool.CLEANUP, this::deleteObsolete);
     this.damaged = new DamagedTables(this::foundDamage);
     this.obsoleteFiles =
         new ObsoleteFiles(
@@ -186,7 +187,7 @@ public final class LsmEngine implements StorageEngine {
    * {@link #open(Path, EngineOptions, EngineResources, EngineListener)} with options that may
    * change while the engine is open, as far as {@link EngineOption#isLive} says so.
    *
-   * @param options as of now, such as {@link EngineSettings#now}
+   * @param options as of now, such as {@link io.silkkv.engine.options.EngineSettings#now}
    */
   public static StorageEngine open(
       Path directory,
@@ -207,7 +208,7 @@ public final class LsmEngine implements StorageEngine {
     compactions.requestIfDue();
     purgeIfAsked();
     preloader.requestIfDue();
-    resources.heartbeat().add(onTick);
+    resources.ticker().add(onTick);
   }
 
   /** Sequences start at 1: only a value that has lost its own has 0. */
@@ -291,7 +292,7 @@ public final class LsmEngine implements StorageEngine {
   private void report() {
     stallCheck.recheck();
     compactions.report(
-        writer.writtenBytes(), resources.heartbeat().writes(), resources.spaceBudget());
+        writer.writtenBytes(), resources.ticker().writes(), resources.spaceBudget());
     store.findLoss(versions.durable().version(), damaged);
     resumeAfterShortage();
     purgeIfAsked();
@@ -550,7 +551,7 @@ public final class LsmEngine implements StorageEngine {
     Levels levels = versions.durable().version().levels();
     LevelTargets targets = LevelTargets.of(levels, options.get());
     List<EngineStats.Written> written = compactions.written();
-    BlobCensus blobs = BlobCensus.of(levels);
+    LiveBlobFiles blobs = LiveBlobFiles.of(levels);
     return new EngineStats(
         LevelStatistics.of(levels, targets, blobs, written::get),
         writer.active().heldBytes() + flushQueue.waitingBytes(),
@@ -565,7 +566,7 @@ public final class LsmEngine implements StorageEngine {
         damaged.count(),
         scrubber.scrubbedBytes(),
         stallCheck.stalls(),
-        sources.figures(),
+        sources.statistics(),
         LevelStatistics.of(blobs),
         rate.rate());
   }
@@ -605,8 +606,8 @@ public final class LsmEngine implements StorageEngine {
   }
 
   /** For the write rate; takes no lock. */
-  private WriteRates.Memtables memtables() {
-    return new WriteRates.Memtables(
+  private WriteController.Memtables memtables() {
+    return new WriteController.Memtables(
         writer.putBytes(),
         writer.writtenBytes(),
         writer.active().sizeBytes(),
@@ -671,7 +672,7 @@ public final class LsmEngine implements StorageEngine {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    resources.heartbeat().remove(onTick);
+    resources.ticker().remove(onTick);
     writer.memory().close();
     rangeMemory.close();
     rate.close();

@@ -2,9 +2,10 @@ package io.silkkv.engine;
 
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.options.IoPolicy;
 import io.silkkv.engine.scheduler.IoScheduler;
-import io.silkkv.engine.volume.Space;
 import io.silkkv.engine.volume.TableVolume;
+import io.silkkv.engine.volume.VolumeSpace;
 import io.silkkv.engine.volume.Volumes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ public final class SeveralVolumes {
       TableVolume.Role role,
       FileSystem files,
       IoCounters counters,
-      Supplier<Space> space) {}
+      Supplier<VolumeSpace> space) {}
 
   /**
    * From now on {@link EngineResources#files} spreads tables. No engine may be open yet. The
@@ -43,7 +44,7 @@ public final class SeveralVolumes {
   public static Volumes start(
       EngineResources resources,
       Path root,
-      Supplier<Space> rootSpace,
+      Supplier<VolumeSpace> rootSpace,
       List<Disk> others,
       IoPolicy policy,
       Volumes.Options options)
@@ -57,7 +58,7 @@ public final class SeveralVolumes {
   static Volumes open(
       EngineResources resources,
       Path root,
-      Supplier<Space> rootSpace,
+      Supplier<VolumeSpace> rootSpace,
       List<Disk> others,
       IoPolicy policy,
       Volumes.Options options)

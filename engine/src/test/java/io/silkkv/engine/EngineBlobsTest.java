@@ -9,15 +9,17 @@ import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
-import io.silkkv.engine.version.BlobCensus;
+import io.silkkv.engine.tools.EngineInspector;
 import io.silkkv.engine.version.BlobFileUsage;
 import io.silkkv.engine.version.FileNames;
+import io.silkkv.engine.version.LiveBlobFiles;
 import io.silkkv.engine.version.StoredState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,7 +53,7 @@ class EngineBlobsTest {
   private final EngineFixture fixture =
       new EngineFixture(files, OPTIONS, BackgroundJobs.manual(), 1, 0);
   private final Map<String, String> model = new TreeMap<>();
-  private List<Lane> pools = List.of(Lane.values());
+  private List<JobPool> pools = List.of(JobPool.values());
   private int puts;
   private long mostDiskBytes;
 
@@ -85,7 +87,7 @@ class EngineBlobsTest {
 
   @Test
   void spaceStaysBoundedWhileDeeperJobsArePaused() {
-    pools = List.of(Lane.FLUSH, Lane.L0, Lane.BACKLOG, Lane.CLEANUP);
+    pools = List.of(JobPool.FLUSH, JobPool.L0, JobPool.BACKLOG, JobPool.CLEANUP);
     fill();
     overwrite(8 * KEYS);
 
@@ -246,7 +248,7 @@ class EngineBlobsTest {
   private void idle(int seconds) {
     for (int i = 0; i < seconds; i++) {
       fixture.pass(1);
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       fixture.jobs.runAll();
       if (fixture.engine.wantsRotation()) {
         flush();
@@ -264,7 +266,7 @@ class EngineBlobsTest {
 
   private Map<Long, BlobFileUsage> blobs() {
     try {
-      return BlobCensus.of(StoredState.read(files, EngineFixture.DIRECTORY).levels()).files();
+      return LiveBlobFiles.of(StoredState.read(files, EngineFixture.DIRECTORY).levels()).files();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

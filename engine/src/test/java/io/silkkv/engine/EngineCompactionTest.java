@@ -6,7 +6,7 @@ import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -119,8 +119,8 @@ class EngineCompactionTest {
         fixture.put("key" + i % 17, LARGE);
         if (i % 3 == 0) {
           fixture.rotate("");
-          fixture.jobs.runOne(Lane.FLUSH);
-          fixture.jobs.runOne(i % 2 == 0 ? Lane.L0 : Lane.DEEP);
+          fixture.jobs.runOne(JobPool.FLUSH);
+          fixture.jobs.runOne(i % 2 == 0 ? JobPool.L0 : JobPool.DEEP);
         }
       }
       fixture.jobs.runAll();

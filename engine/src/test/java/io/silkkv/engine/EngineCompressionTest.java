@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.EngineStats;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.tools.EngineInspector;
 import io.silkkv.engine.version.FileNames;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.StoredState;

@@ -10,8 +10,9 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Rounds;
@@ -190,7 +191,7 @@ class EngineCrashTest {
   private final class Run {
     private static final int LEVELED_STEPS = 320;
     private static final int MAX_FLUSHES = 1000;
-    private static final List<Lane> POOLS = List.of(Lane.values());
+    private static final List<JobPool> POOLS = List.of(JobPool.values());
     static final Path CHECKPOINT = Path.of("/data/checkpoint");
 
     final EngineModel model = new EngineModel();
@@ -267,10 +268,10 @@ class EngineCrashTest {
         if (random.nextInt(20) == 0) {
           restart(fixture);
         }
-        for (Lane lane : POOLS) {
+        for (JobPool pool : POOLS) {
           // Some jobs are late, so that memtables, runs and obsolete files wait.
           if (random.nextInt(4) > 0) {
-            runJob(fixture, lane);
+            runJob(fixture, pool);
           }
         }
         if (random.nextInt(3) == 0) {
@@ -305,12 +306,12 @@ class EngineCrashTest {
       rotations.add(fixture.rotate(attachment(model.last().index())));
     }
 
-    private void runJob(EngineFixture fixture, Lane lane) {
-      fixture.jobs.runOne(lane);
+    private void runJob(EngineFixture fixture, JobPool pool) {
+      fixture.jobs.runOne(pool);
       watch.look(fixture.engine);
       compactions = Math.max(compactions, fixture.engine.stats().compactions());
       // The notice of a failure is a job too.
-      fixture.jobs.runOne(Lane.NOTICE);
+      fixture.jobs.runOne(JobPool.NOTICE);
     }
 
     private void moveTables(EngineFixture fixture, int fullVolume) {

@@ -7,8 +7,9 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
@@ -44,8 +45,8 @@ class EngineDamageTest {
     fixture.rotate("");
     fixture.put("a", "2");
     fixture.rotate("");
-    fixture.jobs.runOne(Lane.FLUSH);
-    fixture.jobs.runOne(Lane.FLUSH);
+    fixture.jobs.runOne(JobPool.FLUSH);
+    fixture.jobs.runOne(JobPool.FLUSH);
     Path table = tables().get(0);
     disk.corrupt(table, 3, 0x40);
     return table;
@@ -124,7 +125,7 @@ class EngineDamageTest {
     try (EngineFixture fixture = open(BackgroundJobs.manual())) {
       for (int i = 0; i < 3; i++) {
         overwrite(fixture, i);
-        fixture.jobs.runOne(Lane.FLUSH);
+        fixture.jobs.runOne(JobPool.FLUSH);
       }
       Path damaged = tables().get(1);
       disk.corrupt(damaged, 3, 0x40);
@@ -212,8 +213,8 @@ class EngineDamageTest {
       disk.corrupt(tables.get(tables.size() - 1), 3, 0x40);
       for (int second = 0; second < 1100; second++) {
         fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(1));
-        fixture.resources.heartbeat().beat();
-        fixture.jobs.runOne(Lane.SCRUB);
+        fixture.resources.ticker().tick();
+        fixture.jobs.runOne(JobPool.SCRUB);
       }
       fixture.jobs.runAll();
       EngineStats stats = fixture.engine.stats();
@@ -235,8 +236,8 @@ class EngineDamageTest {
       fixture.rotate("");
       fixture.put("a", "2");
       fixture.rotate("");
-      fixture.jobs.runOne(Lane.FLUSH);
-      fixture.jobs.runOne(Lane.FLUSH);
+      fixture.jobs.runOne(JobPool.FLUSH);
+      fixture.jobs.runOne(JobPool.FLUSH);
       Path table = tables().get(0);
       files.failWhen(call -> call.operation() == Operation.READ && call.path().equals(table));
       fixture.jobs.runAll();
@@ -260,9 +261,9 @@ class EngineDamageTest {
       fixture.rotate("");
       fixture.jobs.runAll();
       fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(500));
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       files.failWhen(call -> call.operation() == Operation.READ);
-      assertThat(fixture.jobs.runOne(Lane.SCRUB)).isTrue();
+      assertThat(fixture.jobs.runOne(JobPool.SCRUB)).isTrue();
       files.heal();
       fixture.jobs.runAll();
       assertThat(fixture.engine.stats().damagedTables()).isEqualTo(1);
@@ -277,10 +278,10 @@ class EngineDamageTest {
       for (int flush = 0; flush < 20; flush++) {
         fixture.put("k" + flush, "1");
         fixture.rotate("");
-        fixture.jobs.runOne(Lane.FLUSH);
+        fixture.jobs.runOne(JobPool.FLUSH);
         fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(500));
-        fixture.resources.heartbeat().beat();
-        fixture.jobs.runOne(Lane.SCRUB);
+        fixture.resources.ticker().tick();
+        fixture.jobs.runOne(JobPool.SCRUB);
         if (flush == 0) {
           disk.corrupt(tables().get(0), 3, 0x40);
         }

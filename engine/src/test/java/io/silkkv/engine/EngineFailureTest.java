@@ -13,7 +13,7 @@ import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -196,18 +196,18 @@ class EngineFailureTest {
         fixture.put("a", "1");
         fixture.rotate("");
       }
-      fixture.jobs.runOne(Lane.FLUSH);
-      fixture.jobs.runOne(Lane.FLUSH);
+      fixture.jobs.runOne(JobPool.FLUSH);
+      fixture.jobs.runOne(JobPool.FLUSH);
       LogPosition flushed = fixture.engine.flushed();
       AtomicBoolean compacting = new AtomicBoolean();
       files.failWhen(
           call -> {
             if (call.operation() == Operation.SYNC_DIRECTORY && !compacting.getAndSet(true)) {
-              fixture.jobs.runOne(Lane.L0);
+              fixture.jobs.runOne(JobPool.L0);
             }
             return compacting.get() && call.operation() == Operation.CREATE;
           });
-      fixture.jobs.runOne(Lane.FLUSH);
+      fixture.jobs.runOne(JobPool.FLUSH);
       assertThat(compacting).isTrue();
       assertThat(fixture.engine.acceptsWrites()).isFalse();
       assertThat(fixture.engine.flushed()).isEqualTo(flushed);

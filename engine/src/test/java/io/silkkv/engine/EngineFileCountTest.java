@@ -3,6 +3,7 @@ package io.silkkv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.VirtualShards.Shard;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.List;

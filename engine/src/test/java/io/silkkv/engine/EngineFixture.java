@@ -14,6 +14,8 @@ import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.ingest.TableBuilder;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.memtable.SlabPool;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.engine.options.EngineSettings;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.IoScheduler;
 import io.silkkv.engine.setting.EngineOption;

@@ -6,11 +6,12 @@ import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
-import io.silkkv.engine.volume.Space;
+import io.silkkv.engine.volume.VolumeSpace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ class EngineFullDiskTest {
   private long leastFree = TOTAL;
 
   EngineFullDiskTest() {
-    fixture.resources.keepWithin(() -> new Space(TOTAL, free(), RESERVE, false));
+    fixture.resources.keepWithin(() -> new VolumeSpace(TOTAL, free(), RESERVE, false));
   }
 
   @AfterEach
@@ -83,7 +84,7 @@ class EngineFullDiskTest {
   private void idle(int seconds) {
     for (int i = 0; i < seconds; i++) {
       fixture.pass(1);
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
     }
   }
 

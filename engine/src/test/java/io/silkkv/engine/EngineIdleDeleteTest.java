@@ -8,6 +8,7 @@ import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -246,7 +247,7 @@ class EngineIdleDeleteTest {
   private void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
       fixture.pass(1);
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       rotateIfWanted();
     }
   }

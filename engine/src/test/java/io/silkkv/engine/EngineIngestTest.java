@@ -13,11 +13,12 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.ingest.BuiltTable;
 import io.silkkv.engine.ingest.TableBuilder;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.tools.EngineInspector;
 import io.silkkv.engine.version.Levels;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -136,7 +137,7 @@ class EngineIngestTest {
     for (char prefix = 'a'; fixture.engine.acceptsIngest(); prefix++) {
       fixture.put("live", "value");
       ingest(build(String.valueOf(prefix)));
-      fixture.jobs.runOne(Lane.FLUSH);
+      fixture.jobs.runOne(JobPool.FLUSH);
     }
     assertThat(fixture.engine.acceptsWrites()).isTrue();
     fixture.jobs.runAll();

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.tools.EngineInspector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

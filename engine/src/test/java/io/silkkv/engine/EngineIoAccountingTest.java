@@ -3,7 +3,7 @@ package io.silkkv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.IoStatistics;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
@@ -12,6 +12,8 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.engine.options.IoPolicy;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.Waiting;
@@ -55,7 +57,7 @@ class EngineIoAccountingTest {
     use(directory.resolve("first"), new IoCounters());
     long read = kernel("rchar");
     long written = kernel("wchar");
-    IoFigures figures = use(directory.resolve("second"), counters);
+    IoStatistics statistics = use(directory.resolve("second"), counters);
     read = kernel("rchar") - read;
     written = kernel("wchar") - written;
     long countedReads = counted(Direction.READ);
@@ -63,7 +65,7 @@ class EngineIoAccountingTest {
     assertThat(countedWrites).as("all is flushed at least").isGreaterThan(15 << 20);
     assertThat((double) countedWrites / written).as("writes").isBetween(0.9, 1.1);
     assertThat((double) countedReads / read).as("reads").isBetween(0.9, 1.1);
-    for (IoFigures.Requests requests : figures.requests()) {
+    for (IoStatistics.Requests requests : statistics.requests()) {
       long moved = counters.bytes(requests.why(), Direction.WRITE);
       // A flush reads the footer of its own table only.
       moved += requests.why() == IoClass.FLUSH ? 0 : counters.bytes(requests.why(), Direction.READ);
@@ -75,7 +77,7 @@ class EngineIoAccountingTest {
   }
 
   /** Opens an engine, writes 20 MB and closes it. */
-  private IoFigures use(Path where, IoCounters counters) throws IOException {
+  private IoStatistics use(Path where, IoCounters counters) throws IOException {
     EngineOptions options =
         EngineOptions.DEFAULTS.toBuilder()
             .set(EngineOption.MEMTABLE_BYTES, 2 << 20)

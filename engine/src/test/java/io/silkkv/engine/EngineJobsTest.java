@@ -2,21 +2,23 @@ package io.silkkv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineInspector.Problem;
 import io.silkkv.engine.EngineModel.Entry;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.engine.tools.EngineInspector;
+import io.silkkv.engine.tools.EngineInspector.Problem;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +94,7 @@ class EngineJobsTest {
       }
       fixture.apply(model.append(batch));
       fixture.rotate("");
-      fixture.jobs.runOne(Lane.FLUSH);
+      fixture.jobs.runOne(JobPool.FLUSH);
     }
   }
 
@@ -121,7 +123,7 @@ class EngineJobsTest {
               created.incrementAndGet();
               // As if other threads of the pool came while this one is at work.
               if (nested.getAndIncrement() == 0) {
-                while (fixture.jobs.runOne(Lane.L0)) {
+                while (fixture.jobs.runOne(JobPool.L0)) {
                   mostGone.set(Math.max(mostGone.get(), before - files(fixture, 0)));
                 }
                 createdByOthers.set(created.get() - 1);
@@ -129,7 +131,7 @@ class EngineJobsTest {
             }
             return false;
           });
-      assertThat(fixture.jobs.runOne(Lane.L0)).isTrue();
+      assertThat(fixture.jobs.runOne(JobPool.L0)).isTrue();
       files.heal();
       assertThat(fixture.told.failures).isEmpty();
       assertThat(createdByOthers.get()).as("three ranges of four").isGreaterThanOrEqualTo(3);
@@ -147,7 +149,7 @@ class EngineJobsTest {
     try (EngineFixture fixture = open()) {
       fillLevelZero(fixture);
       files.failAt(Operation.CREATE, 3);
-      while (fixture.jobs.runOne(Lane.L0)) {
+      while (fixture.jobs.runOne(JobPool.L0)) {
         // Until it has failed.
       }
       assertThat(fixture.told.failures).isEmpty();
@@ -188,7 +190,7 @@ class EngineJobsTest {
           batch -> {
             fixture.apply(model.append(batch));
             fixture.rotate("");
-            fixture.jobs.runOne(Lane.FLUSH);
+            fixture.jobs.runOne(JobPool.FLUSH);
           };
       flush.accept(load.fill(seeded.random()));
       fixture.settings.change(Map.of("l0-compaction-trigger", "1"));
@@ -208,12 +210,12 @@ class EngineJobsTest {
             if (begins && tables.incrementAndGet() == 6) {
               // For a moment, the same runs are due for an urgent job.
               fixture.settings.change(Map.of("l0-compaction-trigger", "1"));
-              fixture.jobs.runOne(Lane.L0);
+              fixture.jobs.runOne(JobPool.L0);
               fixture.settings.change(Map.of("l0-compaction-trigger", "0"));
             }
             return false;
           });
-      fixture.jobs.runOne(Lane.DEEP);
+      fixture.jobs.runOne(JobPool.DEEP);
       files.heal();
       assertThat(fixture.engine.stats().compactedBytes()).isGreaterThan(before);
       assertThat(files(fixture, 0)).isPositive();
@@ -281,11 +283,11 @@ class EngineJobsTest {
                 long before = fixture.engine.stats().compactions();
                 for (int i = 0; i < 3 * OPTIONS.l0CompactionTrigger(); i++) {
                   write(fixture);
-                  while (fixture.jobs.runOne(Lane.FLUSH) || fixture.jobs.runOne(Lane.L0)) {
+                  while (fixture.jobs.runOne(JobPool.FLUSH) || fixture.jobs.runOne(JobPool.L0)) {
                     // While the deep job is in the middle.
                   }
                 }
-                while (fixture.jobs.runOne(Lane.CLEANUP)) {
+                while (fixture.jobs.runOne(JobPool.CLEANUP)) {
                   // All that nobody needs.
                 }
                 replaced.addAndGet(fixture.engine.stats().compactions() - before);
@@ -293,7 +295,7 @@ class EngineJobsTest {
               }
               return false;
             });
-        fixture.jobs.runOne(Lane.DEEP);
+        fixture.jobs.runOne(JobPool.DEEP);
         files.heal();
       }
       assertThat(replaced.get()).as("jobs beside it").isPositive();
@@ -306,7 +308,7 @@ class EngineJobsTest {
   private void fillUntilDeepWorkIsDue(EngineFixture fixture) {
     do {
       write(fixture);
-      while (fixture.jobs.runOne(Lane.FLUSH) || fixture.jobs.runOne(Lane.L0)) {
+      while (fixture.jobs.runOne(JobPool.FLUSH) || fixture.jobs.runOne(JobPool.L0)) {
         // All but the deeper levels.
       }
     } while (fixture.engine.stats().debtBytes() == 0);
@@ -322,13 +324,13 @@ class EngineJobsTest {
           if (begins && tables.incrementAndGet() == nth) {
             for (int i = 0; i < OPTIONS.l0CompactionTrigger(); i++) {
               write(fixture);
-              fixture.jobs.runOne(Lane.FLUSH);
+              fixture.jobs.runOne(JobPool.FLUSH);
             }
-            fixture.jobs.runOne(Lane.L0);
+            fixture.jobs.runOne(JobPool.L0);
           }
           return false;
         });
-    fixture.jobs.runOne(Lane.DEEP);
+    fixture.jobs.runOne(JobPool.DEEP);
     files.heal();
     return tables.get() >= nth;
   }

@@ -11,6 +11,7 @@ import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionsLostException;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
@@ -41,7 +42,7 @@ class EngineKeyVersionsTest {
   private static void settle(EngineFixture fixture) {
     fixture.rotate("").join();
     fixture.pass(30);
-    fixture.resources.heartbeat().beat();
+    fixture.resources.ticker().tick();
   }
 
   /** Keys in random order, so that neighbours have sequences that differ much. */

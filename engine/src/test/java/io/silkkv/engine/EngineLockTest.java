@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
@@ -154,7 +155,7 @@ class EngineLockTest {
               fixture.engine.flushed();
               fixture.engine.attachment();
               fixture.engine.stats();
-              fixture.resources.heartbeat().beat();
+              fixture.resources.ticker().tick();
             });
     try {
       // Far longer than any of it takes: only a lock that is held can use it up.

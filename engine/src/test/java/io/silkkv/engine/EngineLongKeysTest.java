@@ -2,6 +2,7 @@ package io.silkkv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.testkit.MemFileSystem;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -11,9 +11,10 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.memtable.SlabPool;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.IoScheduler;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.nio.file.Path;
@@ -276,7 +277,7 @@ class EngineMemoryTest {
         assertThat(owner.engine.acceptsWrites()).isTrue();
         owner.writeSlab();
         owner.rotate();
-        jobs.runOne(Lane.FLUSH);
+        jobs.runOne(JobPool.FLUSH);
       }
       assertThat(owner.engine.acceptsWrites()).isFalse();
       owner.writeSlab();

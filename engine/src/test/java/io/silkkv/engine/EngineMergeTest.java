@@ -16,7 +16,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -374,8 +374,8 @@ class EngineMergeTest {
         write(EngineModel.randomBatch(random, KEYS));
         switch (random.nextInt(8)) {
           case 0, 1 -> flush();
-          case 2 -> node.jobs.runOne(Lane.L0);
-          case 3 -> node.jobs.runOne(Lane.DEEP);
+          case 2 -> node.jobs.runOne(JobPool.L0);
+          case 3 -> node.jobs.runOne(JobPool.DEEP);
           default -> {
             Slice key = EngineModel.randomKey(random, KEYS);
             assertThat(engine.get(key)).isEqualTo(expected.get(key));
@@ -397,7 +397,7 @@ class EngineMergeTest {
 
     void flush() {
       var flushed = engine.rotate(new byte[0]);
-      node.jobs.runOne(Lane.FLUSH);
+      node.jobs.runOne(JobPool.FLUSH);
       assertThat(flushed).isCompleted();
     }
 

@@ -10,8 +10,9 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
@@ -36,7 +37,7 @@ class EngineMetadataTest {
   @ValueSource(booleans = {true, false})
   void readsWithoutValuesAgreeWithFullReads(boolean keyVersions) {
     RandomGenerator random = seeded.random();
-    List<Lane> pools = List.of(Lane.values());
+    List<JobPool> pools = List.of(JobPool.values());
     EngineOptions options =
         EngineFixture.BLOBS.toBuilder().set(EngineOption.KEY_VERSIONS, keyVersions).build();
     try (var fixture =
@@ -46,8 +47,8 @@ class EngineMetadataTest {
         if (random.nextInt(8) == 0) {
           fixture.rotate("");
         }
-        Lane lane = random.nextBoolean() ? Lane.FLUSH : pools.get(round % pools.size());
-        boolean unused = fixture.jobs.runOne(lane);
+        JobPool pool = random.nextBoolean() ? JobPool.FLUSH : pools.get(round % pools.size());
+        boolean unused = fixture.jobs.runOne(pool);
         check(fixture.engine, fixture.engine.applied().sequence() - random.nextInt(10));
       }
     }

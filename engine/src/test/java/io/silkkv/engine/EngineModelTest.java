@@ -10,8 +10,9 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * compaction.
  */
 class EngineModelTest {
-  private static final List<Lane> POOLS = List.of(Lane.values());
+  private static final List<JobPool> POOLS = List.of(JobPool.values());
   private static final int STEPS = Rounds.of(1500);
   private static final int MAX_STEPS = 50_000;
 
@@ -190,7 +191,7 @@ class EngineModelTest {
     } else if (choice < 17) {
       fixture.rotate(attachment());
     } else {
-      fixture.jobs.runOne(choice < 28 ? Lane.FLUSH : Lane.L0);
+      fixture.jobs.runOne(choice < 28 ? JobPool.FLUSH : JobPool.L0);
     }
   }
 
@@ -203,7 +204,7 @@ class EngineModelTest {
       fixture.jobs.runOne(POOLS.get(random.nextInt(POOLS.size())));
     } else if (choice < 67) {
       fixture.rotate(attachment());
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
     } else if (choice < 75) {
       verifyKey();
     } else if (choice < 79) {

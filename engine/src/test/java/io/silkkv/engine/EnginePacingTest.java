@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.EngineStats.Backlog;
 import io.silkkv.engine.api.EngineStats.WriteRate;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
@@ -37,7 +38,7 @@ class EnginePacingTest {
       fixture.put("key" + key, VALUE);
     }
     fixture.rotate("");
-    fixture.jobs.runOne(Lane.FLUSH);
+    fixture.jobs.runOne(JobPool.FLUSH);
   }
 
   private static WriteRate rateSoon(EngineFixture fixture) {
@@ -98,12 +99,12 @@ class EnginePacingTest {
       }
       fixture.put("key", VALUE);
       fixture.pass(TIERED.get(EngineOption.FLUSH_AGE_SECONDS));
-      for (int beat = 0; beat < 20; beat++) {
-        fixture.resources.heartbeat().beat();
+      for (int tick = 0; tick < 20; tick++) {
+        fixture.resources.ticker().tick();
       }
       assertThat(fixture.engine.wantsRotation()).isFalse();
 
-      fixture.jobs.runOne(Lane.FLUSH);
+      fixture.jobs.runOne(JobPool.FLUSH);
 
       assertThat(fixture.engine.wantsRotation()).isTrue();
     }
@@ -132,13 +133,13 @@ class EnginePacingTest {
               assertThat(fixture.engine.acceptsWrites()).isTrue();
               assertThat(rateSoon(fixture)).isEqualTo(WriteRate.UNLIMITED);
               tables.add(fixture.engine.stats().levels().get(0).files());
-              fixture.jobs.runOne(Lane.L0);
+              fixture.jobs.runOne(JobPool.L0);
               tables.add(fixture.engine.stats().levels().get(0).files());
             }
             return false;
           });
 
-      fixture.jobs.runOne(Lane.BACKLOG);
+      fixture.jobs.runOne(JobPool.BACKLOG);
 
       assertThat(fixture.told.failures).isEmpty();
       assertThat(tables).containsExactly(50, 31);

@@ -2,8 +2,9 @@ package io.silkkv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
@@ -32,7 +33,7 @@ class EngineParallelJobsTest {
     try (EngineFixture fixture =
         open(OPTIONS.toBuilder().set(EngineOption.MAX_L0_JOBS, most).build())) {
       fillLevelZero(fixture);
-      assertThat(mostAtATime(fixture, Lane.L0)).isEqualTo(most);
+      assertThat(mostAtATime(fixture, JobPool.L0)).isEqualTo(most);
     }
   }
 
@@ -42,7 +43,7 @@ class EngineParallelJobsTest {
     try (EngineFixture fixture = open(OPTIONS)) {
       fixture.settings.change(Map.of("max-sub-jobs", Integer.toString(most)));
       fillLevelZero(fixture);
-      assertThat(mostAtATime(fixture, Lane.L0)).isEqualTo(most);
+      assertThat(mostAtATime(fixture, JobPool.L0)).isEqualTo(most);
     }
   }
 
@@ -60,9 +61,9 @@ class EngineParallelJobsTest {
       // The next tables go to a level above the last one, and are far too much for it.
       fixture.settings.change(Map.of("level-base-bytes", "16KiB", "level-multiplier", "100"));
       fillLevelZero(fixture);
-      assertThat(fixture.jobs.runOne(Lane.L0)).isTrue();
+      assertThat(fixture.jobs.runOne(JobPool.L0)).isTrue();
 
-      assertThat(mostAtATime(fixture, Lane.DEEP)).isEqualTo(most);
+      assertThat(mostAtATime(fixture, JobPool.DEEP)).isEqualTo(most);
     }
   }
 
@@ -77,24 +78,24 @@ class EngineParallelJobsTest {
         fixture.put("key" + key, "x".repeat(100));
       }
       fixture.rotate("");
-      fixture.jobs.runOne(Lane.FLUSH);
+      fixture.jobs.runOne(JobPool.FLUSH);
     }
   }
 
   /** Runs a pool as if it had a free thread whenever a job begins a table. */
-  private int mostAtATime(EngineFixture fixture, Lane lane) {
+  private int mostAtATime(EngineFixture fixture, JobPool pool) {
     AtomicInteger writing = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
     files.failWhen(
         call -> {
           if (call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst")) {
             most.accumulateAndGet(writing.incrementAndGet(), Math::max);
-            fixture.jobs.runOne(lane);
+            fixture.jobs.runOne(pool);
             writing.decrementAndGet();
           }
           return false;
         });
-    fixture.jobs.runOne(lane);
+    fixture.jobs.runOne(pool);
     files.heal();
     assertThat(fixture.told.failures).isEmpty();
     return most.get();

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.SplittableRandom;
@@ -130,12 +131,12 @@ class EnginePeakTest {
     }
     fixture.write(batch);
     fixture.rotate("");
-    fixture.jobs.runOne(Lane.FLUSH);
+    fixture.jobs.runOne(JobPool.FLUSH);
   }
 
   private static void passSecond(EngineFixture fixture) {
     fixture.pass(1);
-    fixture.resources.heartbeat().beat();
+    fixture.resources.ticker().tick();
   }
 
   /** Returns what is left of the credit, which level 0 may overdraw. */
@@ -144,8 +145,8 @@ class EnginePeakTest {
     boolean ran = true;
     while (ran) {
       ran =
-          fixture.jobs.runOne(Lane.L0)
-              || (written(fixture) < limit && fixture.jobs.runOne(Lane.DEEP));
+          fixture.jobs.runOne(JobPool.L0)
+              || (written(fixture) < limit && fixture.jobs.runOne(JobPool.DEEP));
     }
     return Math.min(0, limit - written(fixture));
   }

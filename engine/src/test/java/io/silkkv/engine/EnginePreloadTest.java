@@ -13,8 +13,9 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -243,7 +244,7 @@ class EnginePreloadTest {
     IntStream.range(KEYS, 3 * KEYS).forEach(i -> others.put(key(i), value(i)));
     fixture.write(others);
     fixture.rotate("");
-    fixture.jobs.runOne(Lane.FLUSH);
+    fixture.jobs.runOne(JobPool.FLUSH);
 
     assertThat(reads).filteredOn(why -> why == IoClass.WARM).hasSizeGreaterThan(KEYS / 3);
     assertThat(hot).allMatch(this::isCached);

@@ -9,8 +9,9 @@ import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -19,7 +20,7 @@ import io.silkkv.engine.testkit.Waiting;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.StoredState;
 import io.silkkv.engine.version.TableMetadata;
-import io.silkkv.engine.volume.Space;
+import io.silkkv.engine.volume.VolumeSpace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ class EngineRangeBudgetTest {
   private final List<Shard> shards = new ArrayList<>();
 
   /** Without deeper jobs, which the I/O scheduler pauses in a peak. */
-  private List<Lane> pools = List.of(Lane.FLUSH, Lane.L0, Lane.BACKLOG, Lane.CLEANUP);
+  private List<JobPool> pools = List.of(JobPool.FLUSH, JobPool.L0, JobPool.BACKLOG, JobPool.CLEANUP);
 
   EngineRangeBudgetTest() {
     budget(BUDGET);
@@ -82,7 +83,7 @@ class EngineRangeBudgetTest {
 
   private void passSeconds(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      node.resources.heartbeat().beat();
+      node.resources.ticker().tick();
       work();
     }
   }
@@ -123,7 +124,7 @@ class EngineRangeBudgetTest {
     assertThat(shard.engine.acceptsWrites()).isTrue();
 
     shard.rotate();
-    assertThat(node.jobs.runOne(Lane.FLUSH)).isTrue();
+    assertThat(node.jobs.runOne(JobPool.FLUSH)).isTrue();
     assertThat(shard.engine.acceptsRangeDeletes()).as("a flush frees no heap").isFalse();
 
     passSeconds(1);
@@ -241,9 +242,9 @@ class EngineRangeBudgetTest {
     Shard shard = new Shard().filled();
     shard.deleteUntil(2 * BUDGET, 40);
     shard.rotate();
-    assertThat(node.jobs.runOne(Lane.FLUSH)).isTrue();
+    assertThat(node.jobs.runOne(JobPool.FLUSH)).isTrue();
     AtomicLong free = new AtomicLong();
-    node.resources.keepWithin(() -> new Space(1 << 30, free.get(), 1 << 20, false));
+    node.resources.keepWithin(() -> new VolumeSpace(1 << 30, free.get(), 1 << 20, false));
     passSeconds(2);
     assertThat(shard.engine.acceptsRangeDeletes()).isFalse();
     shard.deleteUntil(used() + BUDGET / 4, 40);
@@ -261,10 +262,10 @@ class EngineRangeBudgetTest {
     Shard shard = new Shard().filled();
     shard.deleteUntil(2 * BUDGET, 40);
     shard.rotate();
-    assertThat(node.jobs.runOne(Lane.FLUSH)).isTrue();
+    assertThat(node.jobs.runOne(JobPool.FLUSH)).isTrue();
     // A run that was queued before the flush may find nothing to do.
     while (shard.engine.stats().levels().get(0).files() > 0) {
-      assertThat(node.jobs.runOne(Lane.L0)).isTrue();
+      assertThat(node.jobs.runOne(JobPool.L0)).isTrue();
     }
     shard.put();
 
@@ -272,7 +273,7 @@ class EngineRangeBudgetTest {
     applier.start();
     Waiting.until(() -> applier.getState() == Thread.State.TIMED_WAITING || !applier.isAlive());
     assertThat(applier.isAlive()).as("the write waits").isTrue();
-    while (node.jobs.runOne(Lane.L0)) {
+    while (node.jobs.runOne(JobPool.L0)) {
       // Each job asks for the next.
     }
     applier.join();
@@ -308,8 +309,8 @@ class EngineRangeBudgetTest {
     }
 
     Shard filled() {
-      List<Lane> before = pools;
-      pools = List.of(Lane.values());
+      List<JobPool> before = pools;
+      pools = List.of(JobPool.values());
       for (int flush = 0; flush < 8; flush++) {
         for (int i = 0; i < 100; i++) {
           put();

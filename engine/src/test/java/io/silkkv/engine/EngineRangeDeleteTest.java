@@ -10,7 +10,7 @@ import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import org.junit.jupiter.api.Test;
@@ -165,7 +165,7 @@ class EngineRangeDeleteTest {
 
   private static void flushWithoutDeeperJobs(EngineFixture fixture, BackgroundJobs jobs) {
     var flushed = fixture.rotate("");
-    while (jobs.runOne(Lane.FLUSH) || jobs.runOne(Lane.L0)) {
+    while (jobs.runOne(JobPool.FLUSH) || jobs.runOne(JobPool.L0)) {
       // Each job may ask for another.
     }
     assertThat(flushed).isCompleted();

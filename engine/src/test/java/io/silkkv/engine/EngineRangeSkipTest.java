@@ -6,6 +6,7 @@ import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Rounds;
 import java.util.ArrayList;

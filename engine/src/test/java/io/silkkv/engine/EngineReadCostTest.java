@@ -10,6 +10,7 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;

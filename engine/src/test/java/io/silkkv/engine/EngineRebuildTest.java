@@ -15,6 +15,8 @@ import io.silkkv.engine.rebuild.UnreadableKeys;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.engine.tools.CheckedDigest;
+import io.silkkv.engine.tools.EngineInspector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

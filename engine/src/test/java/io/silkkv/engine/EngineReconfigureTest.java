@@ -9,6 +9,7 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.tools.EngineInspector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -276,7 +277,7 @@ class EngineReconfigureTest {
   /** Time passes, and what is due is done. */
   private void look() {
     fixture.pass(11);
-    fixture.resources.heartbeat().beat();
+    fixture.resources.ticker().tick();
     fixture.jobs.runAll();
   }
 

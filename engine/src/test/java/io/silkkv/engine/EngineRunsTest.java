@@ -7,8 +7,9 @@ import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
@@ -62,11 +63,11 @@ class EngineRunsTest {
       }
       fixture.apply(model.append(batch));
       fixture.rotate("");
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
     }
 
     void runUrgent() {
-      while (fixture.jobs.runOne(Lane.FLUSH) || fixture.jobs.runOne(Lane.L0)) {
+      while (fixture.jobs.runOne(JobPool.FLUSH) || fixture.jobs.runOne(JobPool.L0)) {
         // All that is due.
       }
     }
@@ -96,7 +97,7 @@ class EngineRunsTest {
             }
             return false;
           });
-      fixture.jobs.runOne(Lane.DEEP);
+      fixture.jobs.runOne(JobPool.DEEP);
       files.heal();
     }
 

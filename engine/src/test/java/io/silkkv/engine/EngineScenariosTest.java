@@ -7,8 +7,9 @@ import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import org.junit.jupiter.api.Test;
@@ -69,10 +70,10 @@ class EngineScenariosTest {
           }
           fixture.write(batch);
           fixture.rotate("");
-          fixture.jobs.runOne(Lane.FLUSH);
+          fixture.jobs.runOne(JobPool.FLUSH);
         }
         // Three tables for each job: one alone must take as many as there are.
-        fixture.jobs.runOne(Lane.L0);
+        fixture.jobs.runOne(JobPool.L0);
         most = Math.max(most, fixture.engine.stats().levels().get(0).files());
         assertThat(fixture.engine.acceptsWrites()).isTrue();
       }
@@ -98,16 +99,16 @@ class EngineScenariosTest {
           }
           fixture.write(batch);
           fixture.rotate("");
-          fixture.jobs.runOne(Lane.FLUSH);
+          fixture.jobs.runOne(JobPool.FLUSH);
         }
-        fixture.jobs.runOne(Lane.L0);
+        fixture.jobs.runOne(JobPool.L0);
         EngineStats stats = fixture.engine.stats();
         long down = stats.compactions() - stats.levels().get(0).compacted().jobs();
         without = down == before ? without + 1 : 0;
         most = Math.max(most, without);
         before = down;
-        fixture.jobs.runOne(Lane.DEEP);
-        fixture.jobs.runOne(Lane.CLEANUP);
+        fixture.jobs.runOne(JobPool.DEEP);
+        fixture.jobs.runOne(JobPool.CLEANUP);
       }
       assertThat(most).as("jobs of the pool without one to the base level").isLessThan(3);
     }

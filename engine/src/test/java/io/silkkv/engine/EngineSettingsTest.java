@@ -3,6 +3,8 @@ package io.silkkv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.engine.options.EngineSettings;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.SettingsReference;
 import java.nio.file.Path;

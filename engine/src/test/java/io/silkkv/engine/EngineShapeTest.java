@@ -6,8 +6,9 @@ import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
@@ -83,11 +84,11 @@ class EngineShapeTest {
       long before = 0;
       for (int i = 0; i < 200; i++) {
         overwrite(fixture, 3000, 40);
-        while (fixture.jobs.runOne(Lane.FLUSH)) {
+        while (fixture.jobs.runOne(JobPool.FLUSH)) {
           // All that is due.
         }
-        fixture.jobs.runOne(i % 2 == 0 ? Lane.L0 : Lane.DEEP);
-        fixture.jobs.runOne(Lane.CLEANUP);
+        fixture.jobs.runOne(i % 2 == 0 ? JobPool.L0 : JobPool.DEEP);
+        fixture.jobs.runOne(JobPool.CLEANUP);
         long now = fixture.engine.stats().debtBytes();
         long largest = levels(fixture).stream().mapToLong(EngineStats.Level::bytes).max().orElse(0);
         // A new table of level 0 can cost one pass over each level below it.
@@ -111,8 +112,8 @@ class EngineShapeTest {
       int base = fixture.engine.stats().baseLevel();
       while (fixture.engine.stats().debtBytes() == 0) {
         overwrite(fixture, 2000, 60);
-        fixture.jobs.runOne(Lane.FLUSH);
-        fixture.jobs.runOne(Lane.L0);
+        fixture.jobs.runOne(JobPool.FLUSH);
+        fixture.jobs.runOne(JobPool.L0);
       }
       // In the middle of a job of the base level, level 0 becomes due.
       AtomicInteger tries = new AtomicInteger();
@@ -127,19 +128,19 @@ class EngineShapeTest {
             if (inDeepJob) {
               for (int i = 0; i < TINY.l0CompactionTrigger(); i++) {
                 overwrite(fixture, 2000, 60);
-                fixture.jobs.runOne(Lane.FLUSH);
+                fixture.jobs.runOne(JobPool.FLUSH);
               }
-              fixture.jobs.runOne(Lane.L0);
+              fixture.jobs.runOne(JobPool.L0);
             }
             return false;
           });
       while (tries.get() == 0) {
-        assertThat(fixture.jobs.runOne(Lane.DEEP)).as("a job of level %s", base).isTrue();
+        assertThat(fixture.jobs.runOne(JobPool.DEEP)).as("a job of level %s", base).isTrue();
       }
       files.heal();
       // The base level may be compacted first.
-      fixture.jobs.runOne(Lane.L0);
-      fixture.jobs.runOne(Lane.L0);
+      fixture.jobs.runOne(JobPool.L0);
+      fixture.jobs.runOne(JobPool.L0);
       levelZeroAfter.add((long) levels(fixture).get(0).files());
       assertThat(levelZeroAfter.get(0)).isLessThan(TINY.l0CompactionTrigger());
       fixture.jobs.runAll();
@@ -160,11 +161,11 @@ class EngineShapeTest {
       long most = 0;
       for (int i = 0; i < 200; i++) {
         overwrite(fixture, 3000, 40);
-        fixture.jobs.runOne(Lane.FLUSH);
-        while (fixture.jobs.runOne(Lane.L0)) {
+        fixture.jobs.runOne(JobPool.FLUSH);
+        while (fixture.jobs.runOne(JobPool.L0)) {
           // The pool of level 0 alone, as if deeper jobs were paused.
         }
-        fixture.jobs.runOne(Lane.CLEANUP);
+        fixture.jobs.runOne(JobPool.CLEANUP);
         int base = fixture.engine.stats().baseLevel();
         most = base == 6 ? most : Math.max(most, levels(fixture).get(base).bytes());
       }
@@ -181,11 +182,11 @@ class EngineShapeTest {
             i < TINY.get(EngineOption.L0_STOP_WRITES) || fixture.engine.acceptsWrites();
             i++) {
           overwrite(fixture, 1 + round * 100, 20);
-          fixture.jobs.runOne(Lane.FLUSH);
+          fixture.jobs.runOne(JobPool.FLUSH);
         }
         int jobs = 0;
         while (!fixture.engine.acceptsWrites()) {
-          assertThat(fixture.jobs.runOne(Lane.L0)).isTrue();
+          assertThat(fixture.jobs.runOne(JobPool.L0)).isTrue();
           // Only against a loop without end: deeper levels do not help here.
           assertThat(++jobs).isLessThan(8 * TINY.get(EngineOption.L0_STOP_WRITES));
         }
@@ -293,7 +294,7 @@ class EngineShapeTest {
         }
         for (int second = 0; second < 30; second++) {
           fixture.pass(1);
-          fixture.resources.heartbeat().beat();
+          fixture.resources.ticker().tick();
         }
         EngineStats stats = fixture.engine.stats();
         assertThat(stats.idleDebtBytes()).isZero();
@@ -304,7 +305,7 @@ class EngineShapeTest {
             .isLessThan(1.11 * levels(fixture).get(6).entries());
         long compactions = stats.compactions();
         fixture.pass(100);
-        fixture.resources.heartbeat().beat();
+        fixture.resources.ticker().tick();
         assertThat(fixture.engine.stats().compactions()).isEqualTo(compactions);
       }
       files = new FaultInjectingFileSystem(new MemFileSystem());
@@ -326,14 +327,14 @@ class EngineShapeTest {
       for (int second = 0; second < 30; second++) {
         fixture.put("a", value);
         fixture.pass(1);
-        fixture.resources.heartbeat().beat();
+        fixture.resources.ticker().tick();
       }
       assertThat(fixture.engine.stats().compactions()).isEqualTo(compactions);
       assertThat(fixture.engine.stats().idleDebtBytes()).isEqualTo(idleDebt);
       for (int second = 0; second < 20; second++) {
         fixture.put("a", "little");
         fixture.pass(1);
-        fixture.resources.heartbeat().beat();
+        fixture.resources.ticker().tick();
       }
       assertThat(fixture.engine.stats().idleDebtBytes()).isZero();
     }
@@ -346,14 +347,14 @@ class EngineShapeTest {
       for (int i = 0; i < 61; i++) {
         overwrite(fixture, 2000, 100);
       }
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       fixture.wallSeconds.addAndGet(3_600);
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       assertThat(fixture.engine.stats().idleDebtBytes()).isPositive();
 
       fixture.wallSeconds.addAndGet(-7_200);
       fixture.pass(20);
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       assertThat(fixture.engine.stats().idleDebtBytes()).isZero();
     }
   }
@@ -378,17 +379,17 @@ class EngineShapeTest {
       fixture.put("b", "1");
       fixture.rotate("").join();
       fixture.pass(100);
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       assertThat(levels(fixture).get(6).files()).as("old data sinks").isEqualTo(1);
       ReadView view = fixture.engine.view();
       fixture.delete("a");
       fixture.rotate("").join();
       fixture.pass(100);
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       assertThat(levels(fixture).get(6).deletions()).as("for the view").isEqualTo(1);
       view.close();
       fixture.pass(10);
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       assertThat(levels(fixture).get(6).deletions()).as("nobody needs it").isZero();
       assertThat(levels(fixture).get(6).entries()).isEqualTo(1);
     }
@@ -399,12 +400,12 @@ class EngineShapeTest {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.manual())) {
       for (int i = 0; i < TINY.get(EngineOption.L0_STOP_WRITES); i++) {
         overwrite(fixture, 100, 20);
-        fixture.jobs.runOne(Lane.FLUSH);
+        fixture.jobs.runOne(JobPool.FLUSH);
       }
       assertThat(fixture.engine.acceptsWrites()).isFalse();
       fixture.nanoTime.addAndGet(500);
       assertThat(stall(fixture, EngineStats.StallCause.LEVEL_ZERO).nanos()).isEqualTo(500);
-      while (fixture.jobs.runOne(Lane.L0)) {
+      while (fixture.jobs.runOne(JobPool.L0)) {
         // Until it is relieved.
       }
       fixture.nanoTime.addAndGet(500);
@@ -461,16 +462,16 @@ class EngineShapeTest {
       for (int i = 0; i < 200; i++) {
         // Few keys over the whole range: each table of level 0 overlaps all of the base level.
         overwrite(fixture, 4000, 30);
-        while (fixture.jobs.runOne(Lane.FLUSH) || fixture.jobs.runOne(Lane.L0)) {
+        while (fixture.jobs.runOne(JobPool.FLUSH) || fixture.jobs.runOne(JobPool.L0)) {
           // All that is due.
         }
         long before = fixture.engine.stats().compactedBytes();
-        while (fixture.jobs.runOne(Lane.DEEP)) {
+        while (fixture.jobs.runOne(JobPool.DEEP)) {
           long now = fixture.engine.stats().compactedBytes();
           most = Math.max(most, now - before);
           before = now;
         }
-        fixture.jobs.runOne(Lane.CLEANUP);
+        fixture.jobs.runOne(JobPool.CLEANUP);
       }
       // One table, ten of the level below that it may overlap, and one at each end of them.
       assertThat(most)

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.VirtualShards.Shard;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Seeded;
-import io.silkkv.engine.version.BlobCensus;
+import io.silkkv.engine.version.LiveBlobFiles;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -142,7 +143,7 @@ class EngineSpaceTest {
       }
       shard.flush();
     }
-    Set<Long> shared = BlobCensus.of(shard.levels()).files().keySet();
+    Set<Long> shared = LiveBlobFiles.of(shard.levels()).files().keySet();
     Shard right = shard.linked();
 
     shard.delete(1000, 2000);

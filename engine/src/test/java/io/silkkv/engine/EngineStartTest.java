@@ -6,6 +6,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.memtable.SlabPool;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.CpuClock;
 import io.silkkv.engine.scheduler.IoScheduler;

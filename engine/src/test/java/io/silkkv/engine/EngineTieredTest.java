@@ -2,6 +2,7 @@ package io.silkkv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.version.Levels;

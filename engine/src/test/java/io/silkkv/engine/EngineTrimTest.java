@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -30,13 +30,13 @@ class EngineTrimTest {
       Slice end = Slice.utf8("l");
       fixture.write(new WriteBatch().deleteRange(at, end));
       fixture.rotate("");
-      runAll(Lane.FLUSH);
+      runAll(JobPool.FLUSH);
 
       CompletableFuture<Void> trimmed = fixture.engine.trim(Slice.utf8("k"), at);
       assertThat(trimmed).isNotDone();
       // A step of the wall clock does not use up its time.
       fixture.wallSeconds.addAndGet(3_600);
-      runAll(Lane.L0);
+      runAll(JobPool.L0);
 
       assertThat(trimmed).isDone();
       assertThat(fixture.engine.bytesIn(at, end)).isZero();
@@ -44,9 +44,9 @@ class EngineTrimTest {
     }
   }
 
-  private void runAll(Lane lane) {
-    while (jobs.waiting(lane) > 0) {
-      assertThat(jobs.runOne(lane)).isTrue();
+  private void runAll(JobPool pool) {
+    while (jobs.waiting(pool) > 0) {
+      assertThat(jobs.runOne(pool)).isTrue();
     }
   }
 }

@@ -11,7 +11,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.io.WritableFile;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
@@ -79,7 +79,7 @@ class EngineVolumesTest {
       }
       assertThat(failed).hasValueGreaterThan(5);
       assertThat(fixture.engine.stats().compactions()).isPositive();
-      assertThat(fixture.volumes.get(2).figures().tables()).isZero();
+      assertThat(fixture.volumes.get(2).statistics().tables()).isZero();
       assertThat(fixture.told.damages).isEmpty();
       assertIntact(fixture);
     }
@@ -93,12 +93,12 @@ class EngineVolumesTest {
       for (int i = 0; i < 2; i++) {
         fixture.apply(model.append(new WriteBatch().put(Slice.utf8("k"), Slice.utf8("u"))));
         fixture.rotate("");
-        fixture.jobs.runOne(Lane.FLUSH);
+        fixture.jobs.runOne(JobPool.FLUSH);
       }
       fixture.volumes.volumes().all().subList(1, 4).forEach(TableVolume::giveUp);
       fixture.apply(model.append(new WriteBatch().put(Slice.utf8("k"), Slice.utf8("v"))));
-      fixture.resources.heartbeat().beat();
-      fixture.jobs.runOne(Lane.NOTICE);
+      fixture.resources.ticker().tick();
+      fixture.jobs.runOne(JobPool.NOTICE);
       assertThat(fixture.told.damages).singleElement().asString().contains("/volume", "is dead");
       write(fixture, 3);
       assertThat(fixture.told.failures).isEmpty();
@@ -128,7 +128,7 @@ class EngineVolumesTest {
       fixture.engine.ingest(new WriteBatch(), staged, new LogPosition(1, 0, 1), new byte[0]);
       fixture.volumes.get(1).giveUp();
       fixture.jobs.runAll();
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       fixture.jobs.runAll();
 
       assertThat(fixture.told.failures).isEmpty();
@@ -144,9 +144,9 @@ class EngineVolumesTest {
         fixture.put("a", "v");
         fixture.put("z", "v");
         fixture.rotate("");
-        fixture.jobs.runOne(Lane.FLUSH);
+        fixture.jobs.runOne(JobPool.FLUSH);
       }
-      assertThat(fixture.volumes.volumes().all()).allMatch(each -> each.figures().tables() == 1);
+      assertThat(fixture.volumes.volumes().all()).allMatch(each -> each.statistics().tables() == 1);
     }
   }
 }

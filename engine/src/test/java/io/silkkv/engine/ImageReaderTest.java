@@ -7,9 +7,10 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.engine.tools.ImageReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -128,8 +129,8 @@ class ImageReaderTest {
       write(EngineModel.randomBatch(random, KEYS));
       switch (random.nextInt(6)) {
         case 0, 1 -> flush();
-        case 2 -> node.jobs.runOne(Lane.L0);
-        case 3 -> node.jobs.runOne(Lane.DEEP);
+        case 2 -> node.jobs.runOne(JobPool.L0);
+        case 3 -> node.jobs.runOne(JobPool.DEEP);
         case 4 -> node.apply(model.appendIngest(random, KEYS));
         default -> {}
       }
@@ -143,7 +144,7 @@ class ImageReaderTest {
   private void flush() {
     var flushed = engine.rotate(new byte[0]);
     while (!flushed.isDone()) {
-      assertThat(node.jobs.runOne(Lane.FLUSH)).isTrue();
+      assertThat(node.jobs.runOne(JobPool.FLUSH)).isTrue();
     }
     assertThat(flushed).isCompleted();
   }

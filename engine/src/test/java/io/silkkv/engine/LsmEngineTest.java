@@ -10,8 +10,9 @@ import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.io.IOException;
@@ -134,7 +135,7 @@ class LsmEngineTest {
       fixture.jobs.runAll();
       assertThat(first).isCompletedWithValue(new LogPosition(1, 0, 1));
       assertThat(fixture.rotate("x")).isCompletedWithValue(new LogPosition(1, 0, 1));
-      assertThat(fixture.jobs.waiting(Lane.FLUSH)).isZero();
+      assertThat(fixture.jobs.waiting(JobPool.FLUSH)).isZero();
     }
   }
 
@@ -148,7 +149,7 @@ class LsmEngineTest {
       assertThat(fixture.engine.stats().waitingMemtables()).isEqualTo(2);
       assertThat(fixture.get("a")).isEqualTo("2");
 
-      fixture.jobs.runOne(Lane.FLUSH);
+      fixture.jobs.runOne(JobPool.FLUSH);
       assertThat(first).isCompleted();
       assertThat(second).isNotDone();
       assertThat(fixture.engine.flushed()).isEqualTo(new LogPosition(1, 0, 1));
@@ -284,17 +285,17 @@ class LsmEngineTest {
       fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(1000));
       fixture.put("a", "1");
       fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(59));
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       assertThat(fixture.engine.wantsRotation()).isFalse();
       fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(1));
-      fixture.resources.heartbeat().beat();
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
+      fixture.resources.ticker().tick();
       assertThat(fixture.engine.wantsRotation()).isTrue();
       assertThat(fixture.told.flushesWanted).isEqualTo(1);
       fixture.rotate("").join();
       assertThat(fixture.engine.wantsRotation()).isFalse();
       fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(1000));
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       assertThat(fixture.told.flushesWanted).as("nothing was written").isEqualTo(1);
     }
   }

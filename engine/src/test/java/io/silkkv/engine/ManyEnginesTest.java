@@ -6,8 +6,9 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.write.MemTableBudget;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ class ManyEnginesTest {
     open(40, node.resources);
     for (int i = 0; i < 3000; i++) {
       writeAdmitted(engines.get(i % engines.size()), 8 << 10);
-      node.jobs.runOne(Lane.FLUSH);
+      node.jobs.runOne(JobPool.FLUSH);
     }
     long flushes = engines.stream().mapToLong(engine -> engine.stats().flushes()).sum();
     long evenShare = node.slabs.budgetBytes() / engines.size();
@@ -58,8 +59,8 @@ class ManyEnginesTest {
     for (int i = 0; i < 450; i++) {
       // Twice what the flush of an idle engine frees.
       writeAdmitted(engines.get(0), 32 << 10);
-      node.jobs.runOne(Lane.FLUSH);
-      assertThat(node.jobs.waiting(Lane.FLUSH))
+      node.jobs.runOne(JobPool.FLUSH);
+      assertThat(node.jobs.waiting(JobPool.FLUSH))
           .isLessThanOrEqualTo(MemTableBudget.FLUSHES_AT_A_TIME);
     }
     assertThat(engines).filteredOn(engine -> engine.stats().flushes() > 0).hasSizeGreaterThan(100);
@@ -82,10 +83,10 @@ class ManyEnginesTest {
   void memtablesThatGrowOldTogetherAreFlushedAFewAtATime() {
     open(3 * MemTableBudget.FLUSHES_AT_A_TIME, node.resources).forEach(engine -> write(engine, 10));
     node.nanoTime.addAndGet(TimeUnit.HOURS.toNanos(1));
-    for (int beat = 0; beat < 3; beat++) {
-      node.resources.heartbeat().beat();
+    for (int tick = 0; tick < 3; tick++) {
+      node.resources.ticker().tick();
       rotateAsWanted();
-      assertThat(node.jobs.waiting(Lane.FLUSH)).isEqualTo(MemTableBudget.FLUSHES_AT_A_TIME);
+      assertThat(node.jobs.waiting(JobPool.FLUSH)).isEqualTo(MemTableBudget.FLUSHES_AT_A_TIME);
       node.jobs.runAll();
     }
     assertThat(node.slabs.usedBytes()).isZero();
@@ -98,8 +99,8 @@ class ManyEnginesTest {
     node.rotate("");
     node.jobs.runAll();
     node.pass(60);
-    node.resources.heartbeat().beat();
-    assertThat(node.jobs.waiting(Lane.L0) + node.jobs.waiting(Lane.DEEP)).isZero();
+    node.resources.ticker().tick();
+    assertThat(node.jobs.waiting(JobPool.L0) + node.jobs.waiting(JobPool.DEEP)).isZero();
   }
 
   @Test
@@ -114,7 +115,7 @@ class ManyEnginesTest {
             started.complete(true);
             mayEnd.join();
           };
-      busy.jobs.slot(Lane.FLUSH, longFlush).request();
+      busy.jobs.slot(JobPool.FLUSH, longFlush).request();
       started.join();
       try {
         busy.put("key", "value");

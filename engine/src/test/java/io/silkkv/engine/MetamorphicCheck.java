@@ -3,6 +3,7 @@ package io.silkkv.engine;
 import io.silkkv.engine.MetamorphicHistory.Step;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.TestVolumes;

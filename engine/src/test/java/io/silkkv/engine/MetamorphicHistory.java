@@ -2,7 +2,7 @@ package io.silkkv.engine;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ final class MetamorphicHistory {
   private static final int KEYS = 60;
   private static final int VIEWS = 4;
   private static final TieredLoad LOAD = new TieredLoad(2 * KEYS, MetamorphicHistory::key);
-  private static final List<Lane> POOLS = List.of(Lane.values());
+  private static final List<JobPool> POOLS = List.of(JobPool.values());
   private static final List<Operation> FAULTS =
       List.of(
           Operation.CREATE,
@@ -52,7 +52,7 @@ final class MetamorphicHistory {
 
   record Rotate() implements Step {}
 
-  record RunJob(Lane lane) implements Step {}
+  record RunJob(JobPool pool) implements Step {}
 
   record RunAllJobs() implements Step {}
 
@@ -145,7 +145,7 @@ final class MetamorphicHistory {
     return List.of(
         new Write(LOAD.change(random)),
         new Rotate(),
-        new RunJob(Lane.FLUSH),
+        new RunJob(JobPool.FLUSH),
         other,
         new RunAllJobs());
   }

@@ -10,8 +10,9 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
@@ -85,7 +86,7 @@ final class MetamorphicRun implements AutoCloseable {
       recoverFromFault();
       fixture.rotate(attachment(model.last().index()));
     } else if (step instanceof MetamorphicHistory.RunJob job) {
-      fixture.jobs.runOne(job.lane());
+      fixture.jobs.runOne(job.pool());
     } else if (step instanceof MetamorphicHistory.InterruptedJob job) {
       interruptedJob(job.nth());
     } else if (step instanceof MetamorphicHistory.RunAllJobs) {
@@ -95,7 +96,7 @@ final class MetamorphicRun implements AutoCloseable {
       faultWasSet = true;
     } else if (step instanceof MetamorphicHistory.Seconds seconds) {
       fixture.pass(seconds.seconds());
-      fixture.resources.heartbeat().beat();
+      fixture.resources.ticker().tick();
       if (fixture.volumes != null) {
         fixture.volumes.move();
       }
@@ -148,13 +149,13 @@ final class MetamorphicRun implements AutoCloseable {
               call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
           if (begins && waiting.get() && tables.incrementAndGet() == nth) {
             waiting.set(false);
-            while (fixture.jobs.runOne(Lane.FLUSH) || fixture.jobs.runOne(Lane.L0)) {
+            while (fixture.jobs.runOne(JobPool.FLUSH) || fixture.jobs.runOne(JobPool.L0)) {
               // All that is due.
             }
           }
           return false;
         });
-    fixture.jobs.runOne(Lane.DEEP);
+    fixture.jobs.runOne(JobPool.DEEP);
     waiting.set(false);
     if (!faultWasSet) {
       files.heal();

@@ -3,9 +3,11 @@ package io.silkkv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Compression;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.tools.NativeLibraries;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.silkkv.engine;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import java.util.List;
 import java.util.NavigableMap;

@@ -7,8 +7,9 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.StoredState;
@@ -28,7 +29,7 @@ final class VirtualShards implements AutoCloseable {
   private final List<Shard> shards = new ArrayList<>();
   private final EngineFixture node;
   private final RandomGenerator random;
-  private List<Lane> pools = List.of(Lane.values());
+  private List<JobPool> pools = List.of(JobPool.values());
 
   VirtualShards(EngineOptions options, RandomGenerator random) {
     this.node = new EngineFixture(files, options, BackgroundJobs.manual(), 1);
@@ -56,17 +57,17 @@ final class VirtualShards implements AutoCloseable {
 
   /** As the I/O scheduler does in a peak. */
   void pauseDeeperJobs() {
-    pools = pools.stream().filter(lane -> lane != Lane.DEEP).toList();
+    pools = pools.stream().filter(pool -> pool != JobPool.DEEP).toList();
   }
 
   void resumeDeeperJobs() {
-    pools = List.of(Lane.values());
+    pools = List.of(JobPool.values());
   }
 
   void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
       node.pass(1);
-      node.resources.heartbeat().beat();
+      node.resources.ticker().tick();
       work();
     }
   }

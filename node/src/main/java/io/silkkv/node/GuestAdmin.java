@@ -6,7 +6,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.silkkv.node.transport.Dialer;
+import io.silkkv.node.net.transport.Dialer;
 import io.silkkv.router.KeyText;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.ClientTls;

@@ -1,31 +1,31 @@
 package io.silkkv.node;
 
-import io.silkkv.node.admin.AdminHttp;
-import io.silkkv.node.admin.NodeMetrics;
-import io.silkkv.node.api.Meters;
 import io.silkkv.node.boot.AddressCheck;
-import io.silkkv.node.boot.Arrival;
 import io.silkkv.node.boot.Closers;
+import io.silkkv.node.boot.DirectoryClaim;
 import io.silkkv.node.boot.Host;
-import io.silkkv.node.boot.Listening;
+import io.silkkv.node.boot.HostNameWait;
 import io.silkkv.node.boot.LocalMachine;
+import io.silkkv.node.boot.NodeOptions;
 import io.silkkv.node.boot.NodeVolumes;
-import io.silkkv.node.boot.Options;
-import io.silkkv.node.boot.OwnNames;
+import io.silkkv.node.boot.PortBinding;
 import io.silkkv.node.boot.SeedDiscovery;
 import io.silkkv.node.boot.StartException;
 import io.silkkv.node.boot.StartSteps;
-import io.silkkv.node.config.NodeAddress;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.founding.FirstStart;
-import io.silkkv.node.output.StandardStreams;
-import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.node.tls.TlsWatch;
-import io.silkkv.node.transport.Connections;
-import io.silkkv.node.transport.GrpcEndpoint;
-import io.silkkv.node.warmup.CompilerPriority;
+import io.silkkv.node.boot.warmup.CompilerPriority;
+import io.silkkv.node.cluster.incarnation.FirstStart;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.net.tls.TlsWatch;
+import io.silkkv.node.net.transport.ClientConnections;
+import io.silkkv.node.net.transport.GrpcEndpoint;
+import io.silkkv.node.observe.http.AdminHttp;
+import io.silkkv.node.observe.metrics.NodeMeters;
+import io.silkkv.node.observe.metrics.NodeMetrics;
+import io.silkkv.node.platform.config.NodeAddress;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.platform.log.StandardStreams;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running node: a {@link NodeCore} on this machine, with its sockets, TLS, HTTP and warm-up.
- * Several may run in one JVM, each with its own {@link io.silkkv.node.config.Capacity}.
+ * Several may run in one JVM, each with its own {@link io.silkkv.node.platform.config.Capacity}.
  * Thread-safe.
  */
 public final class KvNode implements AutoCloseable {
@@ -86,7 +86,7 @@ public final class KvNode implements AutoCloseable {
     Closers closers = new Closers();
     boolean started = false;
     try {
-      OwnNames.await(config.listen(), nanoTime);
+      HostNameWait.await(config.listen(), nanoTime);
       NodeConfig complete = SeedDiscovery.complete(config, nanoTime);
       KvNode node = new KvNode(complete, faults, nanoTime, prelude, closers);
       started = true;
@@ -110,11 +110,11 @@ public final class KvNode implements AutoCloseable {
     this.closers = closers;
     Host.log(given);
     machine = new LocalMachine(given, nanoTime, closers);
-    Host.smallness(machine.cpuLimit().getAsDouble()).ifPresent(LOG::warn);
+    Host.sizeWarning(machine.cpuLimit().getAsDouble()).ifPresent(LOG::warn);
     EarlySteps early = new EarlySteps(given, prelude);
     config =
         given.completed(
-            Arrival.await(given, machine, prelude.quiet(), early), given.self().id(), List.of());
+            DirectoryClaim.await(given, machine, prelude.quiet(), early), given.self().id(), List.of());
     core = new NodeCore(config, machine, faults, closers, early);
     NodeMetrics metrics = closers.add("metrics", new NodeMetrics(core.replicas()));
     metrics.of(machine::reopenedFiles).counter("tables_reopens", Long::doubleValue);
@@ -166,7 +166,7 @@ public final class KvNode implements AutoCloseable {
 
   private AdminHttp startHttp(NodeConfig given) throws IOException {
     NodeAddress address = given.listen().http();
-    return Listening.on(
+    return PortBinding.on(
         "http-address",
         address,
         () ->
@@ -177,9 +177,9 @@ public final class KvNode implements AutoCloseable {
   /** From here on the node can be reached. */
   private void listen(NodeMetrics metrics) throws IOException {
     NodeConfig.Member listen = config.listen();
-    Connections connections = new Connections(Options.clients(config));
-    new Meters(metrics).add(connections);
-    Listening.on(
+    ClientConnections connections = new ClientConnections(NodeOptions.clients(config));
+    new NodeMeters(metrics).add(connections);
+    PortBinding.on(
         "address",
         listen.address(),
         () ->

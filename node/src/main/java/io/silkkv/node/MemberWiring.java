@@ -1,25 +1,25 @@
 package io.silkkv.node;
 
-import io.silkkv.node.api.PlacementService;
-import io.silkkv.node.boot.Options;
-import io.silkkv.node.config.ClusterSettings;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.control.MemberTasks;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.figures.LoadSampler;
-import io.silkkv.node.health.Successors;
-import io.silkkv.node.member.Coordinator;
-import io.silkkv.node.member.FlushStagger;
-import io.silkkv.node.member.GroupChanger;
-import io.silkkv.node.member.Joiner;
-import io.silkkv.node.member.RosterChanger;
-import io.silkkv.node.placement.Journal;
-import io.silkkv.node.placement.Placer;
-import io.silkkv.node.rpc.DataPlane;
-import io.silkkv.node.shard.MapWriter;
-import io.silkkv.node.shard.Migration;
-import io.silkkv.node.shard.ReplicaDirectory;
-import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.boot.NodeOptions;
+import io.silkkv.node.cluster.leader.LeaderTransfer;
+import io.silkkv.node.cluster.load.LoadSampler;
+import io.silkkv.node.cluster.map.MapWriter;
+import io.silkkv.node.cluster.map.Migration;
+import io.silkkv.node.cluster.map.ReplicaDirectory;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.cluster.member.Coordinator;
+import io.silkkv.node.cluster.member.FlushStagger;
+import io.silkkv.node.cluster.member.GroupChanger;
+import io.silkkv.node.cluster.member.Joiner;
+import io.silkkv.node.cluster.member.MemberTasks;
+import io.silkkv.node.cluster.member.ShardSetChanger;
+import io.silkkv.node.cluster.placement.Journal;
+import io.silkkv.node.cluster.placement.Placer;
+import io.silkkv.node.observe.admin.PlacementService;
+import io.silkkv.node.platform.config.ClusterSettings;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.serve.rpc.DataPlane;
 import io.silkkv.router.Shard;
 import java.time.Duration;
 import java.util.Optional;
@@ -44,7 +44,7 @@ final class MemberWiring {
   private final Migration migration;
 
   final Placer placer;
-  final Successors successors;
+  final LeaderTransfer successors;
 
   /** Set by {@link #start}. */
   private volatile @Nullable MemberTasks members;
@@ -59,9 +59,9 @@ final class MemberWiring {
 
     Journal journal = new Journal(base.events::add, base.loop.platform().wallClock());
     int groups = base.config.get(Setting.CLUSTER_GROUPS);
-    placer = new Placer(base.client::figures, journal, LEADERS_CALM, groups, nanoTime);
+    placer = new Placer(base.client::statistics, journal, LEADERS_CALM, groups, nanoTime);
     migration = new Migration(maps, data.mapWriter(), faults);
-    successors = new Successors(maps, base.peers::recent, base.loop);
+    successors = new LeaderTransfer(maps, base.peers::recent, base.loop);
     base.listener.choose(successors);
   }
 
@@ -79,13 +79,13 @@ final class MemberWiring {
     MemberTasks tasks = base.closers.add("reconcilers", new MemberTasks(parts(), base.loop));
     members = tasks;
     maps.onUpdate(map -> tasks.wake());
-    base.listener.tellChanges(
+    base.listener.onChange(
         () -> {
           data.wakeCalls();
           tasks.wake();
         });
-    base.listener.tellRosters(tasks::rosterChanged);
-    base.disks.whenChanged(tasks::wakeRoom);
+    base.listener.onShardSetChange(tasks::shardSetChanged);
+    base.disks.whenChanged(tasks::wakeSpace);
     // For what has changed since their first steps.
     tasks.wake();
   }
@@ -94,20 +94,20 @@ final class MemberWiring {
     MapWriter writer = data.mapWriter();
     Joiner joiner =
         new Joiner(
-            Options.info(base.config.self(), base.peerId),
+            NodeOptions.info(base.config.self(), base.peerId),
             maps,
             writer,
             base.peers,
             data::refreshMap);
     serving.state.require("member", "known to the cluster", joiner::problem);
-    Predicate<Shard> hasRoom = shard -> serving.space.noRoom(shard).isEmpty();
+    Predicate<Shard> hasSpace = shard -> serving.space.noSpace(shard).isEmpty();
     return new MemberTasks.Parts(
         base.keeper,
         joiner,
         new GroupChanger(base.peerId, maps, replicas, base.peers, successors, data::readMap),
-        soon -> new RosterChanger(maps, replicas, hasRoom, data::refreshMap, soon),
+        soon -> new ShardSetChanger(maps, replicas, hasSpace, data::refreshMap, soon),
         migration,
-        new Coordinator(maps, writer, base.peers, placer, base.loop.lane(), nanoTime),
+        new Coordinator(maps, writer, base.peers, placer, base.loop.serialExecutor(), nanoTime),
         () -> base.resources.staggerFlushes(FlushStagger.share(maps.map(), base.peerId)),
         serving.space);
   }

@@ -1,34 +1,34 @@
 package io.silkkv.node;
 
 import com.google.common.collect.ImmutableSet;
-import io.silkkv.node.admin.AdminHttp;
-import io.silkkv.node.admin.EventLog;
-import io.silkkv.node.admin.NodeMetrics;
-import io.silkkv.node.api.AdminService;
-import io.silkkv.node.api.Meters;
-import io.silkkv.node.api.NodeFacts;
-import io.silkkv.node.api.SampleMeters;
-import io.silkkv.node.api.StatusReport;
 import io.silkkv.node.boot.NodeVolumes;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.console.ClusterConsole;
-import io.silkkv.node.console.Questions;
-import io.silkkv.node.console.VitalsService;
-import io.silkkv.node.control.NodeState;
-import io.silkkv.node.health.Evacuation;
-import io.silkkv.node.health.HealthMonitor;
-import io.silkkv.node.health.Sensors;
-import io.silkkv.node.placement.PlacementMeters;
-import io.silkkv.node.recorder.DiagnosticsService;
-import io.silkkv.node.recorder.Pulse;
-import io.silkkv.node.recorder.Recorder;
-import io.silkkv.node.recorder.RecordingFiles;
-import io.silkkv.node.rpc.DataPlane;
-import io.silkkv.node.runtime.ControlLoop;
-import io.silkkv.node.sample.Sampler;
-import io.silkkv.node.shard.ReplicaDirectory;
-import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.cluster.leader.LeaderEviction;
+import io.silkkv.node.cluster.map.ReplicaDirectory;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.observe.admin.AdminService;
+import io.silkkv.node.observe.admin.StatusInputs;
+import io.silkkv.node.observe.admin.StatusReport;
+import io.silkkv.node.observe.console.ClusterConsole;
+import io.silkkv.node.observe.console.ConsoleQueries;
+import io.silkkv.node.observe.console.VitalsService;
+import io.silkkv.node.observe.health.HealthMonitor;
+import io.silkkv.node.observe.health.HealthSampler;
+import io.silkkv.node.observe.http.AdminHttp;
+import io.silkkv.node.observe.metrics.NodeMeters;
+import io.silkkv.node.observe.metrics.NodeMetrics;
+import io.silkkv.node.observe.metrics.PlacementMeters;
+import io.silkkv.node.observe.metrics.SampleMeters;
+import io.silkkv.node.observe.recorder.DiagnosticsService;
+import io.silkkv.node.observe.recorder.FlightRecorder;
+import io.silkkv.node.observe.recorder.IntervalBuilder;
+import io.silkkv.node.observe.recorder.RecordingFiles;
+import io.silkkv.node.observe.sample.NodeSampler;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.control.ControlLoop;
+import io.silkkv.node.platform.log.EventLog;
+import io.silkkv.node.serve.ready.NodeState;
+import io.silkkv.node.serve.rpc.DataPlane;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -53,10 +53,10 @@ final class MonitoringWiring {
   private final HealthMonitor health;
 
   private final StatusReport status;
-  private final Recorder recorder;
-  private final Pulse pulse;
+  private final FlightRecorder recorder;
+  private final IntervalBuilder intervals;
 
-  final Sampler sampler;
+  final NodeSampler sampler;
   final VitalsService vitals;
 
   MonitoringWiring(ReplicaWiring base, ServingWiring serving, MemberWiring members) {
@@ -77,15 +77,15 @@ final class MonitoringWiring {
     sampler = base.closers.add("sampler", sampler());
     status =
         new StatusReport(
-            facts(), replicas, maps, state, serving.contact::leaderless, data, loop.nanoTime());
+            inputs(), replicas, maps, state, serving.contact::leaderless, data, loop.nanoTime());
     recorder = recorder();
     vitals = new VitalsService(data.counters(), status, events::recent, recorder);
-    pulse = new Pulse(recorder, data.counters(), data.loads().hotKeys(), health.roundTrips(), loop);
+    intervals = new IntervalBuilder(recorder, data.counters(), data.loads().hotKeys(), health.roundTrips(), loop);
   }
 
-  private Sampler sampler() {
-    return new Sampler(
-        new Sampler.Sources(
+  private NodeSampler sampler() {
+    return new NodeSampler(
+        new NodeSampler.Sources(
             base.machine,
             config.capacity().processors(),
             data.counters(),
@@ -97,8 +97,8 @@ final class MonitoringWiring {
             base.listener.syncTimes()));
   }
 
-  private NodeFacts facts() {
-    return new NodeFacts(
+  private StatusInputs inputs() {
+    return new StatusInputs(
         nodeId,
         base.peerId,
         sampler::last,
@@ -109,20 +109,20 @@ final class MonitoringWiring {
         serving.backups);
   }
 
-  private Recorder recorder() {
+  private FlightRecorder recorder() {
     var files =
         new RecordingFiles(
             volumes.data().mount(),
             volumes.data().root().resolve("diagnostics"),
             volumes.sizes().diagnosticsBytes());
-    var made = new Recorder(files, config.get(Setting.REQUESTS_SLOW_MILLIS) > 0);
+    var made = new FlightRecorder(files, config.get(Setting.REQUESTS_SLOW_MILLIS) > 0);
     events.tell(made::add);
     data.counters().waits().slowLog().tell(made::add);
     return made;
   }
 
   AdminService adminService() {
-    return new AdminService(facts(), replicas, maps, status, data, base.client, loop);
+    return new AdminService(inputs(), replicas, maps, status, data, base.client, loop);
   }
 
   DiagnosticsService diagnosticsService() {
@@ -132,22 +132,22 @@ final class MonitoringWiring {
   /** Begins to take samples, to record them, and to compare the node with its neighbours. */
   void start() {
     watchHealth();
-    sampler.start(health::isComparing, List.of(health::read, pulse::read));
+    sampler.start(health::isComparing, List.of(health::read, intervals::read));
   }
 
   private void watchHealth() {
-    var evacuation =
-        new Evacuation(health::verdict, replicas, maps, members.successors, loop.nanoTime());
+    var eviction =
+        new LeaderEviction(health::verdict, replicas, maps, members.successors, loop.nanoTime());
     var steps =
         loop.blocking(
             "evacuation",
             Duration.ofSeconds(1),
-            () -> Evacuation.isDue(health.verdict()),
-            evacuation::step);
-    base.listener.tellAbdications(health::abdicated);
+            () -> LeaderEviction.isDue(health.verdict()),
+            eviction::step);
+    base.listener.onAbdication(health::abdicated);
     state.require("disks and engines", "keep up", health::problem);
     var sensors =
-        new Sensors(
+        new HealthSampler(
             data.counters().waits().pauses(),
             base.disks::takeReads,
             base.machine.eventLoops()::takeLongestLagNanos,
@@ -161,12 +161,12 @@ final class MonitoringWiring {
 
   /** Records the interval that a stop cuts short. */
   void finishRecording() {
-    pulse.finish(sampler.now());
+    intervals.finish(sampler.now());
   }
 
   void bindTo(NodeMetrics metrics) {
     SampleMeters.add(metrics.of(sampler::now));
-    Meters meters = new Meters(metrics);
+    NodeMeters meters = new NodeMeters(metrics);
     meters.add(base.resources, volumes.io());
     meters.add(base.server);
     meters.add(data);
@@ -188,8 +188,8 @@ final class MonitoringWiring {
 
   ClusterConsole console() {
     var questions =
-        new Questions(
-            nodeId, vitals, base.client, members.placer.attendance(), loop.platform().wallClock());
+        new ConsoleQueries(
+            nodeId, vitals, base.client, members.placer.liveness(), loop.platform().wallClock());
     return new ClusterConsole(
         nodeId, maps::map, questions, loop.platform().wallClock(), loop.nanoTime());
   }

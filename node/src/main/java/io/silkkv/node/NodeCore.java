@@ -2,25 +2,25 @@ package io.silkkv.node;
 
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
-import io.silkkv.node.access.AccessControl;
-import io.silkkv.node.admin.AdminHttp;
-import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.boot.Closers;
+import io.silkkv.node.boot.GracefulShutdown;
 import io.silkkv.node.boot.NodeVolumes;
 import io.silkkv.node.boot.StartSteps;
-import io.silkkv.node.cluster.AdminRelay;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.console.ClusterConsole;
-import io.silkkv.node.control.GracefulShutdown;
-import io.silkkv.node.control.NodeState;
-import io.silkkv.node.control.Readiness;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.rpc.DataPlane;
-import io.silkkv.node.runtime.ControlLoop;
-import io.silkkv.node.runtime.Machine;
-import io.silkkv.node.shard.ReplicaDirectory;
-import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.cluster.map.ReplicaDirectory;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.observe.admin.AdminRelay;
+import io.silkkv.node.observe.console.ClusterConsole;
+import io.silkkv.node.observe.http.AdminHttp;
+import io.silkkv.node.observe.metrics.NodeMetrics;
+import io.silkkv.node.platform.Machine;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.control.ControlLoop;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.serve.access.AccessControl;
+import io.silkkv.node.serve.ready.NodeState;
+import io.silkkv.node.serve.ready.Readiness;
+import io.silkkv.node.serve.rpc.DataPlane;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.router.names.Addressee;
 import io.silkkv.router.names.ClusterIdentity;
@@ -118,7 +118,7 @@ public final class NodeCore implements AutoCloseable {
   public ServerInterceptor addressee() {
     return Addressee.guard(
         base.nodeId,
-        () -> new ClusterIdentity(base.maps.map().clusterId(), base.maps.foundingId()));
+        () -> new ClusterIdentity(base.maps.map().clusterId(), base.maps.incarnationId()));
   }
 
   /** Must see each gRPC call and HTTP request that is meant for this node. */
@@ -166,7 +166,7 @@ public final class NodeCore implements AutoCloseable {
   public void close() {
     // Nobody may move a leadership here any more.
     serving.state.stopping();
-    serving.grpcHealth.look();
+    serving.grpcHealth.poll();
     serving.health.close();
     members.stop();
     base.resources.freeFlushes();

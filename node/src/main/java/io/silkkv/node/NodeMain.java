@@ -1,14 +1,14 @@
 package io.silkkv.node;
 
 import io.silkkv.node.boot.StartException;
-import io.silkkv.node.config.Capacity;
-import io.silkkv.node.config.ConfigException;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.NodeConfigLoader;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.fault.UncaughtErrors;
-import io.silkkv.node.output.StandardStreams;
+import io.silkkv.node.platform.config.Capacity;
+import io.silkkv.node.platform.config.ConfigException;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.NodeConfigLoader;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.platform.fault.UncaughtErrors;
+import io.silkkv.node.platform.log.StandardStreams;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.SuppressForbidden;
 import java.io.IOException;

@@ -1,37 +1,37 @@
 package io.silkkv.node;
 
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.EngineSettings;
-import io.silkkv.node.access.AccessControl;
-import io.silkkv.node.admin.EventLog;
+import io.silkkv.engine.options.EngineSettings;
 import io.silkkv.node.boot.Closers;
 import io.silkkv.node.boot.Fence;
+import io.silkkv.node.boot.NodeListener;
+import io.silkkv.node.boot.NodeOptions;
 import io.silkkv.node.boot.NodeVolumes;
-import io.silkkv.node.boot.Options;
 import io.silkkv.node.boot.StartSteps;
-import io.silkkv.node.cluster.ClusterView;
-import io.silkkv.node.cluster.NodeChannels;
-import io.silkkv.node.cluster.PeerClient;
-import io.silkkv.node.config.ClusterSettings;
-import io.silkkv.node.config.ConfigException;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.control.KeptStorage;
-import io.silkkv.node.control.NodeListener;
-import io.silkkv.node.control.ServerReplicas;
-import io.silkkv.node.diagnosis.RecordedEvents;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.founding.OwnFounding;
-import io.silkkv.node.founding.PeerFoundings;
-import io.silkkv.node.member.ReplicaKeeper;
-import io.silkkv.node.runtime.ControlLoop;
-import io.silkkv.node.runtime.Machine;
-import io.silkkv.node.shard.ReplicaDirectory;
-import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.node.storage.NodeDisks;
+import io.silkkv.node.cluster.incarnation.OwnIncarnation;
+import io.silkkv.node.cluster.incarnation.PeerIncarnations;
+import io.silkkv.node.cluster.map.ReplicaDirectory;
+import io.silkkv.node.cluster.map.ServerReplicas;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.cluster.member.ReplicaKeeper;
+import io.silkkv.node.cluster.member.ServerStorage;
+import io.silkkv.node.cluster.peer.NodeChannels;
+import io.silkkv.node.cluster.peer.PeerClient;
+import io.silkkv.node.cluster.peer.PeerStatusCache;
+import io.silkkv.node.observe.diagnosis.RecordedEvents;
+import io.silkkv.node.platform.Machine;
+import io.silkkv.node.platform.config.ClusterSettings;
+import io.silkkv.node.platform.config.ConfigException;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.control.ControlLoop;
+import io.silkkv.node.platform.disk.NodeDisks;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.platform.log.EventLog;
+import io.silkkv.node.serve.access.AccessControl;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.runtime.Platform;
-import io.silkkv.router.Link;
+import io.silkkv.router.TrafficClass;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,8 +61,8 @@ final class ReplicaWiring {
   final ShardMapHolder maps;
   final NodeChannels channels;
   final PeerClient client;
-  final OwnFounding incarnation;
-  final ClusterView peers;
+  final OwnIncarnation incarnation;
+  final PeerStatusCache peers;
   final ReplicaKeeper keeper;
 
   /** Does nothing at first: Raft may close a group before the request path is there. */
@@ -92,8 +92,8 @@ final class ReplicaWiring {
         closers.add(
             "channels", new NodeChannels(maps, machine.eventLoops(), machine::connect, nanoTime));
     client = new PeerClient(channels);
-    incarnation = new OwnFounding(volumes.data(), maps, client, loop);
-    PeerFoundings others = Fence.start(config, volumes.data(), maps, client, faults, loop);
+    incarnation = new OwnIncarnation(volumes.data(), maps, client, loop);
+    PeerIncarnations others = Fence.start(config, volumes.data(), maps, client, faults, loop);
 
     // The scheduler can do nothing for logs on another volume.
     boolean oneVolume = volumes.logs().sharesDataVolume();
@@ -103,7 +103,7 @@ final class ReplicaWiring {
     disks = volumes.start(resources, faults);
     server = startReplicas(oneVolume && config.get(Setting.IO_COUNT_LOG));
     replicas = new ServerReplicas(server, peerId, maps);
-    peers = new ClusterView(client, nanoTime);
+    peers = new PeerStatusCache(client, nanoTime);
     keeper = openGroups();
   }
 
@@ -151,13 +151,13 @@ final class ReplicaWiring {
         closers.add(
             "Raft server",
             machine.startReplicas(
-                Options.server(config, volumes, machine.tls()),
+                NodeOptions.server(config, volumes, machine.tls()),
                 resources,
                 engine,
                 listener,
-                peer -> channels.channelOfPeer(peer, Link.BULK),
-                disks::room,
-                disks.logs()::room));
+                peer -> channels.channelOfPeer(peer, TrafficClass.BULK),
+                disks::usableBytes,
+                disks.logs()::usableBytes));
     started.findShardsIn(maps::map);
     started.closeEntriesOn(channels.threads()::own);
     started.receiveOnlyIf(disks.logs()::takesEntries);
@@ -178,7 +178,7 @@ final class ReplicaWiring {
   }
 
   private ReplicaKeeper openGroups() {
-    var kept = new KeptStorage(server, volumes.data()::keep);
+    var kept = new ServerStorage(server, volumes.data()::keep);
     var made = new ReplicaKeeper(peerId, maps, replicas, kept, peers, () -> refreshMap.run());
     listener.ask(made::mayEnd);
     listener.knowShards(id -> maps.map().byId(id) != null);

@@ -1,36 +1,36 @@
 package io.silkkv.node;
 
-import io.silkkv.node.access.AccessControl;
-import io.silkkv.node.access.RulesStore;
-import io.silkkv.node.admission.Foreground;
-import io.silkkv.node.api.HealthService;
-import io.silkkv.node.backup.BackupService;
-import io.silkkv.node.backup.LastBackups;
-import io.silkkv.node.boot.Options;
-import io.silkkv.node.cluster.ClusterView;
-import io.silkkv.node.config.ClusterSettings;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.control.CatchUp;
-import io.silkkv.node.control.DiskRoom;
-import io.silkkv.node.control.LeaderContact;
-import io.silkkv.node.control.NodeState;
-import io.silkkv.node.control.Readiness;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.health.HealthMonitor;
-import io.silkkv.node.ingest.IngestService;
-import io.silkkv.node.member.ForegroundPolls;
-import io.silkkv.node.rpc.DataPlane;
-import io.silkkv.node.runtime.ControlLoop;
-import io.silkkv.node.shard.MapBootstrap;
-import io.silkkv.node.shard.ReplicaDirectory;
-import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.node.storage.NodeDisks;
-import io.silkkv.node.watch.WatchService;
+import io.silkkv.node.boot.NodeOptions;
+import io.silkkv.node.cluster.map.MapBootstrap;
+import io.silkkv.node.cluster.map.ReplicaDirectory;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.cluster.peer.ForegroundPolls;
+import io.silkkv.node.cluster.peer.PeerStatusCache;
+import io.silkkv.node.cluster.peer.ReplicaDiskSpace;
+import io.silkkv.node.net.admission.Foreground;
+import io.silkkv.node.observe.health.HealthMonitor;
+import io.silkkv.node.platform.config.ClusterSettings;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.control.ControlLoop;
+import io.silkkv.node.platform.disk.NodeDisks;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.serve.access.AccessControl;
+import io.silkkv.node.serve.access.RulesStore;
+import io.silkkv.node.serve.backup.BackupService;
+import io.silkkv.node.serve.backup.LastBackups;
+import io.silkkv.node.serve.ingest.IngestService;
+import io.silkkv.node.serve.ready.CatchUp;
+import io.silkkv.node.serve.ready.HealthService;
+import io.silkkv.node.serve.ready.LeaderContact;
+import io.silkkv.node.serve.ready.NodeState;
+import io.silkkv.node.serve.ready.Readiness;
+import io.silkkv.node.serve.rpc.DataPlane;
+import io.silkkv.node.serve.watch.WatchService;
 import io.silkkv.router.Limits;
-import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Policy;
+import io.silkkv.router.TrafficClass;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +50,7 @@ final class ServingWiring {
   private final ControlLoop loop;
 
   final LeaderContact contact;
-  final DiskRoom space;
+  final ReplicaDiskSpace space;
   final HealthMonitor health;
   final NodeState state;
   final Readiness readiness;
@@ -72,12 +72,12 @@ final class ServingWiring {
 
     LongSupplier nanoTime = loop.nanoTime();
     NodeDisks disks = base.disks;
-    ClusterView peers = base.peers;
+    PeerStatusCache peers = base.peers;
     contact = leaderContact();
     var catchUp =
         new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), contact::isOut, nanoTime);
     space =
-        new DiskRoom(nodeId, disks::figures, peers::recent, maps, replicas, loop.lane(), nanoTime);
+        new ReplicaDiskSpace(nodeId, disks::statistics, peers::recent, maps, replicas, loop.serialExecutor(), nanoTime);
     health = base.closers.add("health monitor", healthMonitor());
     state = new NodeState(faults, maps, catchUp, replicas, space, disks.volumes(), health::verdict);
     readiness = new Readiness(peerId, maps, catchUp, contact, state);
@@ -111,19 +111,19 @@ final class ServingWiring {
 
   private DataPlane dataPlane() {
     var self = new DataPlane.Self(nodeId, true);
-    var made = new DataPlane(self, replicas, maps, base.channels, Options.rpc(config), state, loop);
+    var made = new DataPlane(self, replicas, maps, base.channels, NodeOptions.rpc(config), state, loop);
     base.refreshMapBy(made::refreshMap);
     made.readMetaOnlyIf(base.incarnation::isOpen);
-    made.endow(endowment());
+    made.beginWith(initialState());
     state.require("founding id", "known", base.incarnation::problem);
     Foreground foreground = made.background().foreground();
     base.resources.countCalls(foreground::calls);
     return made;
   }
 
-  private MapBootstrap.Endowment endowment() {
+  private MapBootstrap.InitialState initialState() {
     List<String> founders = maps.map().nodes().stream().map(NodeInfo::nodeId).toList();
-    return new MapBootstrap.Endowment(
+    return new MapBootstrap.InitialState(
         ClusterSettings.givenIn(config).founding(founders).storedIn(Policy.DEFAULT),
         AccessControl.Options.of(config).firstRecords());
   }
@@ -145,7 +145,7 @@ final class ServingWiring {
     var options = AccessControl.Options.of(config);
     var rules =
         new RulesStore(
-            data.meta(), maps, node -> base.channels.channel(node, Link.SHORT), loop.platform());
+            data.meta(), maps, node -> base.channels.channel(node, TrafficClass.SHORT), loop.platform());
     var made = new AccessControl(options, base.volumes.data(), rules, faults, loop);
     state.require("users and roles", "known", made::problem);
     return made;
@@ -153,16 +153,16 @@ final class ServingWiring {
 
   /** Begins to check readiness, and to ask the other nodes for their foreground load. */
   void startPolls() {
-    readiness.start(loop, grpcHealth::look);
+    readiness.start(loop, grpcHealth::poll);
     var polls =
         new ForegroundPolls(nodeId, maps, base.peers::recent, data.background().foreground());
     loop.every("foreground", ForegroundPolls.PERIOD, polls::tick);
   }
 
   IngestService ingestService() {
-    Limits limits = Options.rpc(config).limits();
+    Limits limits = NodeOptions.rpc(config).limits();
     return new IngestService(
-        peerId, base.server, maps, limits, state::noRoom, data.lockQueue(), loop);
+        peerId, base.server, maps, limits, state::noSpace, data.lockQueue(), loop);
   }
 
   BackupService backupService() throws IOException {
@@ -171,7 +171,7 @@ final class ServingWiring {
         base.server,
         base.resources.files(),
         base.volumes.data().root().resolve("shards"),
-        base.disks::room,
+        base.disks::usableBytes,
         data.meta(),
         loop);
   }

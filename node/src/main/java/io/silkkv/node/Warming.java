@@ -1,14 +1,14 @@
 package io.silkkv.node;
 
-import io.silkkv.node.cluster.NodeChannels;
-import io.silkkv.node.cluster.PeerClient;
-import io.silkkv.node.config.NodeAddress;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.node.transport.GrpcThreads;
-import io.silkkv.node.warmup.Quorums;
-import io.silkkv.node.warmup.WarmUp;
+import io.silkkv.node.boot.warmup.Quorums;
+import io.silkkv.node.boot.warmup.WarmUp;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.cluster.peer.NodeChannels;
+import io.silkkv.node.cluster.peer.PeerClient;
+import io.silkkv.node.net.transport.GrpcThreads;
+import io.silkkv.node.platform.config.NodeAddress;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -37,8 +37,8 @@ final class Warming {
       warmUp.run(
           limitMillis,
           new Quorums(config.self().id(), maps.map(), urgent, new PeerClient(channels), nanoTime),
-          (trial, faults) -> {
-            KvNode node = KvNode.start(trial, faults, nanoTime);
+          (starter, faults) -> {
+            KvNode node = KvNode.start(starter, faults, nanoTime);
             return new WarmUp.Started(node.ready(), node::map, node::close);
           });
     }

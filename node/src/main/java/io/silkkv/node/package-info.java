@@ -1,7 +1,8 @@
 /**
- * Where a request arrives: the server process. It takes requests off the network, hands them to the
- * shard's Raft group ({@code raftsm}) and owns the engines, their resources and the order of start
- * and stop.
+ * The server process. {@link io.silkkv.node.NodeMain} starts a {@link io.silkkv.node.KvNode}, whose
+ * {@link io.silkkv.node.NodeCore} wires all parts. Those lie in six layers, each of which uses only
+ * the later ones: {@code boot}, {@code observe}, {@code serve}, {@code cluster}, {@code net} and
+ * {@code platform}.
  */
 @NullMarked
 package io.silkkv.node;

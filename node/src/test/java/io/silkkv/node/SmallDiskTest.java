@@ -9,8 +9,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Tool;
-import io.silkkv.node.config.NodeConfigLoader;
-import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.platform.config.NodeConfigLoader;
+import io.silkkv.node.platform.fault.FaultHandler;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.KvGrpc;
@@ -114,7 +114,7 @@ class SmallDiskTest {
   }
 
   @Test
-  void deletesPassOnAFullDiskAndMakeRoomForPutsAgain() throws Exception {
+  void deletesPassOnAFullDiskAndFreeSpaceForPutsAgain() throws Exception {
     int port = TestPorts.inARow(3);
     try (KvNode node = start(port)) {
       node.ready().get();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.silkkv.engine.testkit.TestPorts;
-import io.silkkv.node.boot.Options;
-import io.silkkv.node.config.Configs;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.boot.NodeOptions;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.platform.config.Configs;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ class WarmingTest {
           rehearsed.compareAndSet(false, Files.exists(dir.resolve("warm-up")));
           return TimeUnit.DAYS.toNanos(days.incrementAndGet());
         };
-    var stored = new ShardMapHolder(Options.initialMap(config), true);
+    var stored = new ShardMapHolder(NodeOptions.initialMap(config), true);
     Warming.run(config, stored, NodeTls.OFF, 1, clock);
     return rehearsed.get();
   }

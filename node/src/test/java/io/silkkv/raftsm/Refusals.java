@@ -1,5 +1,6 @@
 package io.silkkv.raftsm;
 
+import io.silkkv.raftsm.propose.ProposalException;
 import org.jspecify.annotations.Nullable;
 
 /** Refusals as replicas make them, for fakes of replicas. */

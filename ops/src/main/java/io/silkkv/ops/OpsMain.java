@@ -4,11 +4,11 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 import io.silkkv.client.KvException;
-import io.silkkv.engine.NativeLibraryException;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.fault.UncaughtErrors;
-import io.silkkv.node.output.StandardStreams;
-import io.silkkv.node.version.Version;
+import io.silkkv.engine.tools.NativeLibraryException;
+import io.silkkv.node.platform.ReleaseVersion;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.platform.fault.UncaughtErrors;
+import io.silkkv.node.platform.log.StandardStreams;
 import io.silkkv.ops.access.AuthCommand;
 import io.silkkv.ops.access.RoleCommand;
 import io.silkkv.ops.access.TokenCommand;
@@ -206,7 +206,7 @@ public final class OpsMain {
 
   /** Settings reach only the subcommands that are there already. */
   private static CommandLine configure(CommandLine commands, Console console) {
-    commands.getCommandSpec().version("SilkKV " + Version.RUNNING);
+    commands.getCommandSpec().version("SilkKV " + ReleaseVersion.RUNNING);
     commands.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     commands.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     takeBytesAsTyped(commands);

@@ -1,15 +1,19 @@
 package io.silkkv.raftsm;
 
 import io.silkkv.engine.api.EngineClosedException;
-import io.silkkv.raftsm.ProposalException.Reason;
-import io.silkkv.raftsm.WriteRate.Limit;
 import io.silkkv.raftsm.command.Command;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.options.ProposalOptions;
 import io.silkkv.raftsm.propose.ProposalBatcher;
+import io.silkkv.raftsm.propose.ProposalException;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
+import io.silkkv.raftsm.propose.WriteRate;
+import io.silkkv.raftsm.propose.WriteRate.Limit;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.status.ReplicaState;
 import io.silkkv.router.ShardMap;
 import java.time.InstantSource;
 import java.util.List;
@@ -75,7 +79,7 @@ record GroupRefusals(RaftGroup raft, GroupState state, ProposalOptions options, 
 
   @Override
   public boolean carries(long shardId) {
-    return state.roster().served(shardId) != null;
+    return state.shardSet().served(shardId) != null;
   }
 
   @Nullable ProposalException ofRead(String name, ReadGate.Outcome outcome) {
@@ -104,15 +108,15 @@ record GroupRefusals(RaftGroup raft, GroupState state, ProposalOptions options, 
   }
 
   /** Why a change would put data out of reach; null when it would not. */
-  @Nullable String harm(RosterChange change) {
-    if (change instanceof RosterChange.Found found && !state.roster().founded()) {
+  @Nullable String harm(ShardSetChange change) {
+    if (change instanceof ShardSetChange.Found found && !state.shardSet().founded()) {
       for (long shardId : found.shardIds()) {
-        if (shardId != state.roster().group() && state.stores().get(shardId).reaches(0)) {
+        if (shardId != state.shardSet().group() && state.stores().get(shardId).reaches(0)) {
           return "shard " + shardId + " has data, so the group's roster is lost; put a copy back";
         }
       }
-    } else if (change instanceof RosterChange.Merge merge) {
-      for (ReplicaStore store : state.unsound()) {
+    } else if (change instanceof ShardSetChange.Merge merge) {
+      for (ReplicaStore store : state.unhealthy()) {
         if (store.shardId() == merge.left() || store.shardId() == merge.right()) {
           return "shard " + store.shardId() + " must be repaired before it is merged";
         }

@@ -1,26 +1,39 @@
 package io.silkkv.raftsm;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.host.HostedGroup;
+import io.silkkv.raftsm.member.GroupMembers;
+import io.silkkv.raftsm.member.PeerSpec;
+import io.silkkv.raftsm.options.ProposalOptions;
 import io.silkkv.raftsm.propose.ApplyWatchdog;
 import io.silkkv.raftsm.propose.HoldingSink;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.propose.ProposalBatcher;
+import io.silkkv.raftsm.propose.ProposalException;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
 import io.silkkv.raftsm.propose.ProposalSink;
 import io.silkkv.raftsm.propose.ProposalThreads;
 import io.silkkv.raftsm.propose.TermClock;
-import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.propose.TimedOutcome;
+import io.silkkv.raftsm.propose.WriteLanes;
+import io.silkkv.raftsm.propose.WriteRate;
+import io.silkkv.raftsm.queue.Caller;
+import io.silkkv.raftsm.queue.WaitMeter;
+import io.silkkv.raftsm.queue.Waits;
+import io.silkkv.raftsm.replica.LocalGroup;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.status.ReleasedShard;
+import io.silkkv.raftsm.status.RepairStatus;
+import io.silkkv.raftsm.status.ReplicaState;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -36,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * This node's replica of a Raft group: one log, one lease and two proposal lanes for all the shards
  * that it carries. Thread-safe; nothing here blocks.
  */
-public final class GroupReplica implements Group {
+public final class GroupReplica implements LocalGroup {
 
   private final RaftGroup raft;
   private final GroupState state;
@@ -78,13 +91,13 @@ public final class GroupReplica implements Group {
 
   @Override
   public long number() {
-    return state.roster().group();
+    return state.shardSet().group();
   }
 
-  /** Whether it is past {@link RosterChange.Found}, and so may carry any shards. */
+  /** Whether it is past {@link ShardSetChange.Found}, and so may carry any shards. */
   @Override
   public boolean founded() {
-    return state.roster().founded();
+    return state.shardSet().founded();
   }
 
   /** The shards that it carries and has not released, by id. */
@@ -100,7 +113,7 @@ public final class GroupReplica implements Group {
   }
 
   private Stream<ShardSetEntry> served() {
-    return state.roster().entries().stream().filter(listed -> !listed.released());
+    return state.shardSet().entries().stream().filter(listed -> !listed.released());
   }
 
   private boolean isHeld(ShardSetEntry listed) {
@@ -110,14 +123,14 @@ public final class GroupReplica implements Group {
 
   /** Whether this replica has all data up to its applied index, and knows of no damage. */
   @Override
-  public boolean whole() {
+  public boolean intact() {
     return state.isIntact();
   }
 
   /** The shards that it has released and not dropped. */
   @Override
   public List<ReleasedShard> released() {
-    return state.roster().entries().stream()
+    return state.shardSet().entries().stream()
         .filter(ShardSetEntry::released)
         .map(GroupReplica::released)
         .toList();
@@ -127,11 +140,11 @@ public final class GroupReplica implements Group {
     return new ReleasedShard(
         listed.shardId(),
         listed.handoverId(),
-        new RosterChange.Adopt(listed.shardId(), listed.last().term(), listed.last().index()));
+        new ShardSetChange.Adopt(listed.shardId(), listed.last().term(), listed.last().index()));
   }
 
   @Override
-  public boolean prepare(RosterChange change, Runnable askAgain) {
+  public boolean prepare(ShardSetChange change, Runnable askAgain) {
     return hosted().preparations().prepare(change, askAgain);
   }
 
@@ -144,7 +157,7 @@ public final class GroupReplica implements Group {
    *     {@link ProposalException}
    */
   @Override
-  public CompletableFuture<Boolean> change(long mapVersion, RosterChange change) {
+  public CompletableFuture<Boolean> change(long mapVersion, ShardSetChange change) {
     String harm = refusals.harm(change);
     if (harm != null) {
       return CompletableFuture.failedFuture(
@@ -153,7 +166,7 @@ public final class GroupReplica implements Group {
     var entry = new LogEntry.Change(now(), sessionBytes(), mapVersion, change);
     byte[] bytes = EntryCodec.entry(entry);
     CompletableFuture<CommandResult> result =
-        change instanceof RosterChange.Release release
+        change instanceof ShardSetChange.Release release
             ? giveAway(release.shardId(), entry, bytes)
             : append(entry, bytes);
     return result.thenApply(
@@ -355,7 +368,7 @@ public final class GroupReplica implements Group {
   @Override
   public ReplicaState state() {
     return state(
-        state.roster().index(),
+        state.shardSet().index(),
         state.snapshots().durable().index(),
         0,
         0,
@@ -369,7 +382,7 @@ public final class GroupReplica implements Group {
     Waits barrierWaits;
     long now = threads.now();
     synchronized (barriers) {
-      barrierWaits = barriers.figures(now);
+      barrierWaits = barriers.statistics(now);
     }
     return new ReplicaState(
         raft.role(),

@@ -10,8 +10,8 @@ record OpenGroupSource(OpenReplicas open) implements GroupSource {
   @Override
   public byte @Nullable [] offer(long number, long minIndex) {
     GroupReplica group = open.group(number);
-    ShardSet roster = group == null ? null : group.hosted().state().offer(minIndex);
-    return roster == null ? null : roster.encode();
+    ShardSet shardSet = group == null ? null : group.hosted().state().offer(minIndex);
+    return shardSet == null ? null : shardSet.encode();
   }
 
   @Override

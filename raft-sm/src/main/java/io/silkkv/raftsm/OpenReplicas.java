@@ -68,7 +68,7 @@ final class OpenReplicas {
     Map<Long, Home> homes = new HashMap<>();
     for (GroupReplica group : groups.values()) {
       GroupState state = group.hosted().state();
-      for (ShardSetEntry listed : state.roster().entries()) {
+      for (ShardSetEntry listed : state.shardSet().entries()) {
         ReplicaStore store = state.stores().find(listed.shardId());
         if (store != null) {
           homes.merge(

@@ -55,7 +55,7 @@ record ReplicaTicks(Consensus consensus, OpenReplicas open) {
       if (group == null) {
         return null;
       }
-      long applied = group.hosted().state().roster().index();
+      long applied = group.hosted().state().shardSet().index();
       all.add(
           new StagedSweeper.Progress(
               number, group.leaderPeerId() != null, applied, group.lastLogIndex()));

@@ -2,13 +2,14 @@ package io.silkkv.raftsm;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.expiry.Expirer;
-import io.silkkv.raftsm.expiry.Sweep;
+import io.silkkv.raftsm.expiry.ExpirySweep;
 import io.silkkv.raftsm.expiry.Timekeeper;
+import io.silkkv.raftsm.propose.ProposalException;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.transaction.Locks;
 import java.util.Set;
@@ -79,12 +80,12 @@ final class ShardExpiry implements Expirer.Shard, Timekeeper.Log {
   }
 
   @Override
-  public void sweepBy(@Nullable Sweep sweep) {
+  public void sweepBy(@Nullable ExpirySweep sweep) {
     store.expiry().sweepBy(sweep);
   }
 
   @Override
-  public boolean isSweptBy(Sweep sweep) {
+  public boolean isSweptBy(ExpirySweep sweep) {
     return store.expiry().isSweptBy(sweep);
   }
 

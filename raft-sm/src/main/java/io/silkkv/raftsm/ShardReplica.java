@@ -14,9 +14,11 @@ import io.silkkv.raftsm.expiry.ClockPauses;
 import io.silkkv.raftsm.expiry.Timekeeper;
 import io.silkkv.raftsm.group.ShardSet;
 import io.silkkv.raftsm.group.ShardSetEntry;
+import io.silkkv.raftsm.queue.Caller;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.status.ReplicaState;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Locks;
@@ -75,8 +77,8 @@ public final class ShardReplica implements Replica, AutoCloseable {
    * Puts a command into the log of the shard's group.
    *
    * @return completes when the command is applied here, on the thread that applies: continue
-   *     elsewhere with anything that takes long or blocks. Fails with a {@link ProposalException}.
-   *     A {@link TimedOutcome}, unless it is refused at once or needs a {@link RangePrecheck}
+   *     elsewhere with anything that takes long or blocks. Fails with a {@link io.silkkv.raftsm.propose.ProposalException}.
+   *     A {@link io.silkkv.raftsm.propose.TimedOutcome}, unless it is refused at once or needs a {@link RangePrecheck}
    */
   @Override
   public CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender) {
@@ -268,10 +270,10 @@ public final class ShardReplica implements Replica, AutoCloseable {
   @Override
   public ReplicaState state() {
     GroupReplica now = group;
-    ShardSet roster = now.hosted().state().roster();
+    ShardSet shardSet = now.hosted().state().shardSet();
     return now.state(
-        inLog(roster, store::applied),
-        inLog(roster, store::flushed),
+        inLog(shardSet, store::applied),
+        inLog(shardSet, store::flushed),
         store.applied().sequence(),
         store.sessionCount(),
         proposer.proposedCommands(),
@@ -279,9 +281,9 @@ public final class ShardReplica implements Replica, AutoCloseable {
   }
 
   /** Entries of other shards count as soon as the shard's own last one does. */
-  private long inLog(ShardSet roster, Supplier<LogPosition> reached) {
-    long passed = roster.index();
-    ShardSetEntry listed = roster.entry(shardId());
+  private long inLog(ShardSet shardSet, Supplier<LogPosition> reached) {
+    long passed = shardSet.index();
+    ShardSetEntry listed = shardSet.entry(shardId());
     long index = reached.get().index();
     return listed == null || index >= listed.last().index()
         ? passed

@@ -2,7 +2,10 @@ package io.silkkv.raftsm;
 
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.consensus.Consensus;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.status.ReplicaEvent;
+import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.raftsm.transfer.CheckpointService;
 import java.io.IOException;
 import java.io.UncheckedIOException;

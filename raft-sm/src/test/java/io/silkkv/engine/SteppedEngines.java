@@ -1,7 +1,9 @@
 package io.silkkv.engine;
 
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.engine.volume.Space;
+import io.silkkv.engine.options.IoPolicy;
+import io.silkkv.engine.tools.ImageReader;
+import io.silkkv.engine.volume.VolumeSpace;
 import io.silkkv.engine.volume.Volumes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,15 +14,15 @@ import java.util.function.Supplier;
 public final class SteppedEngines {
   private SteppedEngines() {}
 
-  public static void beat(EngineResources resources) {
-    resources.heartbeat().beat();
+  public static void tick(EngineResources resources) {
+    resources.ticker().tick();
   }
 
   /** The caller runs {@link Volumes#move}. */
   public static Volumes spread(
       EngineResources resources,
       Path root,
-      Supplier<Space> rootSpace,
+      Supplier<VolumeSpace> rootSpace,
       List<SeveralVolumes.Disk> others,
       Volumes.Options options)
       throws IOException {

@@ -2,11 +2,13 @@ package io.silkkv.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.member.GroupSpec;
+import io.silkkv.raftsm.member.PeerSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.silkkv.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.options.EngineOptions;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,9 +3,10 @@ package io.silkkv.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.raftsm.log.KeptLog;
 import io.silkkv.raftsm.log.LogDamagedException;
+import io.silkkv.raftsm.options.RaftSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

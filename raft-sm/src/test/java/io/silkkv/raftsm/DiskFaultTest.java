@@ -3,12 +3,14 @@ package io.silkkv.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
+import io.silkkv.raftsm.options.RaftSettings;
+import io.silkkv.raftsm.status.RepairStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.silkkv.raftsm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.read.FollowerReads.Outcome;
 import java.nio.file.Path;
@@ -71,8 +71,8 @@ class FollowerReadsClusterTest {
       }
       assertThat(
               cluster.others(cluster.awaitLeader(SHARD)).stream()
-                  .map(name -> cluster.replica(name, SHARD).reads().figures())
-                  .mapToLong(figures -> figures.shared() - figures.refused())
+                  .map(name -> cluster.replica(name, SHARD).reads().statistics())
+                  .mapToLong(statistics -> statistics.shared() - statistics.refused())
                   .sum())
           .as("reads at followers that were answered")
           .isPositive();

@@ -4,7 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.Tool;
 import java.io.IOException;

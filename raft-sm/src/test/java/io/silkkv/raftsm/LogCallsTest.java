@@ -3,8 +3,9 @@ package io.silkkv.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.io.ForwardingFileSystem;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.raftsm.options.RaftSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

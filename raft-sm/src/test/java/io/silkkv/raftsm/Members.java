@@ -1,6 +1,8 @@
 package io.silkkv.raftsm;
 
 import io.silkkv.raftsm.group.GroupMember;
+import io.silkkv.raftsm.member.GroupMembers;
+import io.silkkv.raftsm.member.PeerSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

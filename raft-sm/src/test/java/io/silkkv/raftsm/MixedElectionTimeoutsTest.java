@@ -3,6 +3,7 @@ package io.silkkv.raftsm;
 import static org.awaitility.Awaitility.await;
 
 import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.options.RaftSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

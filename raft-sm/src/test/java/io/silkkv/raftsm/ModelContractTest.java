@@ -3,9 +3,14 @@ package io.silkkv.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
-import io.silkkv.engine.EngineOptions;
-import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.engine.options.EngineSettings;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.raftsm.member.GroupSpec;
+import io.silkkv.raftsm.member.PeerSpec;
+import io.silkkv.raftsm.options.RaftSettings;
+import io.silkkv.raftsm.options.ReplicaOptions;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.sim.Disk;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.Ports;

@@ -2,7 +2,9 @@ package io.silkkv.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.raftsm.options.RaftSettings;
+import io.silkkv.raftsm.status.ReplicaState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,8 +2,10 @@ package io.silkkv.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.io.ForwardingFileSystem;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.raftsm.member.GroupSpec;
+import io.silkkv.raftsm.member.PeerSpec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,9 +1,11 @@
 package io.silkkv.raftsm;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.WritableFile;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.raftsm.member.PeerSpec;
+import io.silkkv.raftsm.options.RaftSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,15 +3,17 @@ package io.silkkv.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.options.RaftSettings;
+import io.silkkv.raftsm.status.RepairStatus;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -3,14 +3,16 @@ package io.silkkv.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
-import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.propose.ProposalException;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
+import io.silkkv.raftsm.status.ReplicaState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

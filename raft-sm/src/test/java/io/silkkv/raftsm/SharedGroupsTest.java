@@ -4,24 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.ForwardingFileSystem;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.Ingest;
-import io.silkkv.raftsm.command.RosterChange;
-import io.silkkv.raftsm.command.RosterChange.Divide;
-import io.silkkv.raftsm.command.RosterChange.Drop;
-import io.silkkv.raftsm.command.RosterChange.Found;
-import io.silkkv.raftsm.command.RosterChange.Merge;
-import io.silkkv.raftsm.command.RosterChange.Release;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.ShardSetChange;
+import io.silkkv.raftsm.command.ShardSetChange.Drop;
+import io.silkkv.raftsm.command.ShardSetChange.Found;
+import io.silkkv.raftsm.command.ShardSetChange.Merge;
+import io.silkkv.raftsm.command.ShardSetChange.Release;
+import io.silkkv.raftsm.command.ShardSetChange.SplitShard;
 import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.member.GroupSpec;
+import io.silkkv.raftsm.propose.ProposalException;
 import io.silkkv.raftsm.shard.TestTable;
+import io.silkkv.raftsm.status.ReplicaEvent;
+import io.silkkv.raftsm.status.ReplicaState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +125,7 @@ class SharedGroupsTest {
 
     whileApplyingWaits(
         100,
-        new Divide(101, new Split(109, MIDDLE, END)),
+        new SplitShard(101, new Split(109, MIDDLE, END)),
         () -> {
           for (long shard : shards) {
             results.add(cluster.replica("n3", shard).propose(create("a" + shard)));
@@ -145,7 +149,7 @@ class SharedGroupsTest {
     CommandResult first = cluster.write(10, early);
     write(10, "a");
 
-    change(10, new Divide(10, new Split(12, MIDDLE, END)));
+    change(10, new SplitShard(10, new Split(12, MIDDLE, END)));
     assertThat(cluster.write(12, early)).isEqualTo(first);
     assertThat(cluster.write(10, create("y"))).isEqualTo(new CommandResult.Moved());
     Command left = create("b");
@@ -233,7 +237,7 @@ class SharedGroupsTest {
     found(21, ALONE);
 
     change(20, new Merge(22, 23, 25, Slice.EMPTY, MIDDLE, END));
-    change(20, new Divide(24, new Split(26, MIDDLE, END)));
+    change(20, new SplitShard(24, new Split(26, MIDDLE, END)));
     awaitHeld(20, 25);
     handOver(25, 20, 21);
     write(25, "a");
@@ -254,7 +258,7 @@ class SharedGroupsTest {
 
     whileApplyingWaits(
         30,
-        new Divide(30, new Split(32, MIDDLE, END)),
+        new SplitShard(30, new Split(32, MIDDLE, END)),
         () -> {
           assertThat(leaving.group().change(++mapVersion, new Release(31, 1))).isNotDone();
           assertNoRead(leaving);
@@ -288,7 +292,7 @@ class SharedGroupsTest {
               return happened("n3 REPAIR_FAILED 40");
             });
     assertThat(leader(41).members().voters()).doesNotContain("n3");
-    assertThat(joining.whole()).isFalse();
+    assertThat(joining.intact()).isFalse();
 
     fetchLimit = Integer.MAX_VALUE;
     await()
@@ -315,12 +319,12 @@ class SharedGroupsTest {
     write(52, "a", "x");
     purgeLog(50, 50);
     cluster.stop("n3");
-    change(50, new Divide(52, new Split(53, MIDDLE, END)));
+    change(50, new SplitShard(52, new Split(53, MIDDLE, END)));
     purgeLog(50, 50);
 
     interruptCatchUp(50);
 
-    await().until(() -> replicas(50).stream().allMatch(GroupReplica::whole));
+    await().until(() -> replicas(50).stream().allMatch(GroupReplica::intact));
     assertThat(fetched).containsExactlyInAnyOrder(50L, 52L, 53L);
     write(53, "y");
     awaitKeys(51, "a");
@@ -362,10 +366,10 @@ class SharedGroupsTest {
     awaitKeys(60, "b", "filler");
     GroupReplica hurt = cluster.server("n3").group(60);
     await().untilAsserted(() -> assertThat(hurt.held()).containsExactly(60L));
-    assertThat(hurt.whole()).isFalse();
+    assertThat(hurt.intact()).isFalse();
 
     fetchLimit = Integer.MAX_VALUE;
-    await().until(hurt::whole);
+    await().until(hurt::intact);
     awaitKeys(61, "a", "b");
     awaitKeys(62, "a", "b");
     assertThat(fetched).containsExactlyInAnyOrder(61L, 62L);
@@ -477,7 +481,7 @@ class SharedGroupsTest {
   }
 
   /** Repeats it until it is refused as a repeat, and waits for all replicas. */
-  private void change(long group, RosterChange change) {
+  private void change(long group, ShardSetChange change) {
     long version = ++mapVersion;
     await().until(() -> !leader(group).change(version, change).get());
     awaitApplied(group);
@@ -512,7 +516,7 @@ class SharedGroupsTest {
   }
 
   /** Holds the applying thread of an only replica right after a change. */
-  private void whileApplyingWaits(long group, RosterChange change, Runnable task) throws Exception {
+  private void whileApplyingWaits(long group, ShardSetChange change, Runnable task) throws Exception {
     CompletableFuture<Void> waiting = new CompletableFuture<>();
     CompletableFuture<Void> done = new CompletableFuture<>();
     cluster.observe(

@@ -1,23 +1,26 @@
 package io.silkkv.raftsm;
 
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.SteppedEngines;
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.memtable.SlabPool;
+import io.silkkv.engine.options.EngineSettings;
 import io.silkkv.engine.rebuild.Rebuilder;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.IoScheduler;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
+import io.silkkv.raftsm.member.PeerChannels;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.shard.EngineOpener;
 import io.silkkv.raftsm.shard.LsmOpener;
 import io.silkkv.raftsm.sim.Disk;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.ModelConsensus;
+import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -39,7 +42,7 @@ public final class SimulatedServer {
   private final Disk disk;
   private final Runnable makeRoom;
   private final BackgroundJobs jobs = BackgroundJobs.manual();
-  private final Map<Lane, Long> stalledUntil = new EnumMap<>(Lane.class);
+  private final Map<JobPool, Long> stalledUntil = new EnumMap<>(JobPool.class);
   private long writeRate = Long.MAX_VALUE;
 
   /**
@@ -63,11 +66,11 @@ public final class SimulatedServer {
             host.wallClock(),
             host.world().random().nextLong());
     ScheduledExecutorService threads = host.timer("engine");
-    new PeriodicTask("the heartbeat", () -> SteppedEngines.beat(resources))
+    new PeriodicTask("the heartbeat", () -> SteppedEngines.tick(resources))
         .repeat(threads, HEARTBEAT::toMillis);
     new PeriodicTask(
             "background jobs",
-            () -> Stream.of(Lane.values()).filter(this::runs).forEach(jobs::runOne))
+            () -> Stream.of(JobPool.values()).filter(this::runs).forEach(jobs::runOne))
         .repeat(threads, () -> host.world().between(1, 300).toMillis());
     return resources;
   }
@@ -78,11 +81,11 @@ public final class SimulatedServer {
   }
 
   /** No job of a lane runs for this long, except a flush that a thread waits for. */
-  public void stall(Lane lane, Duration time) {
+  public void stall(JobPool lane, Duration time) {
     stalledUntil.merge(lane, host.world().now() + time.toNanos(), Math::max);
   }
 
-  private boolean runs(Lane lane) {
+  private boolean runs(JobPool lane) {
     return host.world().now() >= stalledUntil.getOrDefault(lane, 0L);
   }
 
@@ -112,10 +115,10 @@ public final class SimulatedServer {
   }
 
   private void flushOne(EngineResources resources) {
-    if (!jobs.runOne(Lane.FLUSH)) {
+    if (!jobs.runOne(JobPool.FLUSH)) {
       makeRoom.run();
-      SteppedEngines.beat(resources);
-      if (!jobs.runOne(Lane.FLUSH)) {
+      SteppedEngines.tick(resources);
+      if (!jobs.runOne(JobPool.FLUSH)) {
         throw new IllegalStateException("a flush is awaited that no job will end");
       }
     }

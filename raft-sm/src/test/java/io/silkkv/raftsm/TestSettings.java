@@ -1,6 +1,7 @@
 package io.silkkv.raftsm;
 
 import io.silkkv.raftsm.log.KeptLog;
+import io.silkkv.raftsm.options.RaftSettings;
 import java.time.Duration;
 
 /** Variations of {@link RaftSettings}. */

@@ -34,7 +34,7 @@ public final class FeatureLevel {
           "release 0.1.0 was stopped while it split shard "
               + shardId
               + ". Stop all nodes, and run 'silkkv recover' with all of them as survivors, which"
-              + " loses no write; see docs/upgrade.md#with-all-nodes-stopped");
+              + " loses no write; see docs/operate/upgrade.md#with-all-nodes-stopped");
     }
   }
 

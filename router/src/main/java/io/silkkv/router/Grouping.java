@@ -26,9 +26,9 @@ record Grouping(
     List<Merge> merges,
     List<ReplicaChange> replicaChanges,
     Set<Long> pinned,
-    Holds holds) {
+    ManualPlacements holds) {
   static final Grouping NONE =
-      new Grouping(List.of(), 0, List.of(), List.of(), List.of(), Set.of(), Holds.NONE);
+      new Grouping(List.of(), 0, List.of(), List.of(), List.of(), Set.of(), ManualPlacements.NONE);
 
   Grouping {
     groups = List.copyOf(groups);
@@ -53,7 +53,7 @@ record Grouping(
         List.copyOf(all.values()), highest, handovers, merges, replicaChanges, pinned, holds);
   }
 
-  Grouping withHolds(Holds others) {
+  Grouping withHolds(ManualPlacements others) {
     return new Grouping(groups, highestId, handovers, merges, replicaChanges, pinned, others);
   }
 
@@ -73,7 +73,7 @@ record Grouping(
         .build();
   }
 
-  static Grouping fromProto(io.silkkv.v1.Grouping message, Holds holds) {
+  static Grouping fromProto(io.silkkv.v1.Grouping message, ManualPlacements holds) {
     return new Grouping(
         message.getGroupsList().stream().map(Group::fromProto).toList(),
         message.getHighestId(),

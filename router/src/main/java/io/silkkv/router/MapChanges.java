@@ -50,8 +50,8 @@ public final class MapChanges {
               + changes.getFromVersion()
               + " of the shard map, which were not asked for");
     }
-    Holds holds =
-        changes.hasHolds() ? Holds.fromProto(changes.getHolds()) : known.grouping().holds();
+    ManualPlacements holds =
+        changes.hasHolds() ? ManualPlacements.fromProto(changes.getHolds()) : known.grouping().holds();
     Grouping grouping = Grouping.fromProto(changes.getGrouping(), holds);
     Map<Long, Group> groups = new TreeMap<>();
     known.groups().forEach(group -> groups.put(group.number(), group));

@@ -125,7 +125,7 @@ final class MapEditor {
             merges,
             List.copyOf(replicaChanges.values()),
             pinned,
-            new Holds(held, keptCuts)),
+            new ManualPlacements(held, keptCuts)),
         changed.values(),
         removed);
   }

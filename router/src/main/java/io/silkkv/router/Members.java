@@ -16,7 +16,7 @@ record Members(
     int recoveries,
     int regrowTo,
     Policy policy,
-    @Nullable UUID foundingId) {
+    @Nullable UUID incarnationId) {
 
   Members {
     nodes = List.copyOf(nodes);
@@ -34,20 +34,20 @@ record Members(
 
   Members withNodes(List<NodeInfo> others) {
     return new Members(
-        others, featureLevel, forgottenPeers, recoveries, regrowTo, policy, foundingId);
+        others, featureLevel, forgottenPeers, recoveries, regrowTo, policy, incarnationId);
   }
 
   Members withFeatureLevel(int level) {
-    return new Members(nodes, level, forgottenPeers, recoveries, regrowTo, policy, foundingId);
+    return new Members(nodes, level, forgottenPeers, recoveries, regrowTo, policy, incarnationId);
   }
 
   Members withPolicy(Policy other) {
     return new Members(
-        nodes, featureLevel, forgottenPeers, recoveries, regrowTo, other, foundingId);
+        nodes, featureLevel, forgottenPeers, recoveries, regrowTo, other, incarnationId);
   }
 
   Members regrown() {
-    return new Members(nodes, featureLevel, forgottenPeers, recoveries, 0, policy, foundingId);
+    return new Members(nodes, featureLevel, forgottenPeers, recoveries, 0, policy, incarnationId);
   }
 
   Members without(NodeInfo node) {
@@ -60,7 +60,7 @@ record Members(
     peers.addAll(added);
     List<String> latest =
         peers.subList(Math.max(0, peers.size() - ShardMap.FORGOTTEN_PEERS), peers.size());
-    return new Members(others, featureLevel, latest, recoveries, regrowTo, policy, foundingId);
+    return new Members(others, featureLevel, latest, recoveries, regrowTo, policy, incarnationId);
   }
 
   Map<String, NodeInfo> byId() {
@@ -92,8 +92,8 @@ record Members(
     if (!policy.equals(Policy.DEFAULT)) {
       message.setPolicy(policy.toProto());
     }
-    if (foundingId != null) {
-      message.setFoundingId(UuidBytes.of(foundingId));
+    if (incarnationId != null) {
+      message.setFoundingId(UuidBytes.of(incarnationId));
     }
     return message;
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A withdrawal races with the group, so {@link #withdraw} only marks replicas and deletes none.
  * The leader stops changing the group, and {@link #halted} then keeps those that vote.
  *
- * <p>An operator changes the replicas of one shard, which holds them (see {@link Holds}). If it
+ * <p>An operator changes the replicas of one shard, which holds them (see {@link ManualPlacements}). If it
  * shares its group, it is first handed to a new one; until then a withdrawal takes effect at once.
  * Drains and lost disks change whole groups, and so does withdrawing or redirecting such a change.
  *
@@ -147,7 +147,7 @@ public final class Membership {
   /** Adds a replica on a node. */
   public static ShardMap add(ShardMap map, long shardId, String nodeId) {
     if (endsWith(Require.shard(map, shardId), nodeId) && !map.node(nodeId).draining()) {
-      return Holds.keepReplicas(map, shardId);
+      return ManualPlacements.keepReplicas(map, shardId);
     }
     checkCanTake(map, Require.shardAtRest(map, shardId), nodeId);
     return begin(map, new ReplicaChange(shardId, nodeId, ""));
@@ -166,7 +166,7 @@ public final class Membership {
           map, group, withdrawn(group, r -> r.nodeId().equals(nodeId) || r.role() == Role.LEAVING));
     }
     if (endsWithout(map, shard, nodeId)) {
-      return Holds.keepReplicas(map, shardId);
+      return ManualPlacements.keepReplicas(map, shardId);
     }
     if (Require.shardAtRest(map, shardId).replicas().size() == 1) {
       throw new IllegalArgumentException(
@@ -179,7 +179,7 @@ public final class Membership {
   public static ShardMap replace(ShardMap map, long shardId, String from, String to) {
     Shard shard = Require.shard(map, shardId);
     if (endsWithout(map, shard, from) && endsWith(shard, to) && !map.node(to).draining()) {
-      return Holds.keepReplicas(map, shardId);
+      return ManualPlacements.keepReplicas(map, shardId);
     }
     ReplicaChange waiting = waiting(map, shardId);
     if (waiting != null && isLearner(shard, from) && waiting.add().equals(from)) {

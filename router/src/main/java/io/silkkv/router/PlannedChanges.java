@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Changes of a map as automatic placement makes them. Unlike an operator's, they leave no {@link
- * Holds}, and the caller has checked that they are possible.
+ * ManualPlacements}, and the caller has checked that they are possible.
  */
 public final class PlannedChanges {
   /** The part of a shard's message that is neither keys nor replicas, about. */

@@ -102,20 +102,20 @@ public final class RangeTree<K, V> {
    * @param first the interval's first key
    * @param reaches whether the interval includes a key, or a later one
    */
-  public boolean anyMeeting(K first, Predicate<K> reaches, Predicate<V> test) {
-    return anyMeeting(root, first, reaches, test);
+  public boolean anyOverlapping(K first, Predicate<K> reaches, Predicate<V> test) {
+    return anyOverlapping(root, first, reaches, test);
   }
 
-  private boolean anyMeeting(
+  private boolean anyOverlapping(
       @Nullable Node<K, V> node, K first, Predicate<K> reaches, Predicate<V> test) {
     if (node == null || order.compare(node.furthest, first) <= 0) {
       return false;
     }
     Item<K, V> item = node.item;
-    return anyMeeting(node.left, first, reaches, test)
+    return anyOverlapping(node.left, first, reaches, test)
         || (reaches.test(item.start)
             && ((order.compare(item.end, first) > 0 && test.test(item.value))
-                || anyMeeting(node.right, first, reaches, test)));
+                || anyOverlapping(node.right, first, reaches, test)));
   }
 
   private int compare(Item<K, V> left, Item<K, V> right) {

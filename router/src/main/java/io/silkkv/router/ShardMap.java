@@ -64,7 +64,7 @@ public final class ShardMap {
         clusterId,
         shards,
         members,
-        Grouping.NONE.withHolds(Holds.inherited(shards)),
+        Grouping.NONE.withHolds(ManualPlacements.inherited(shards)),
         null);
   }
 
@@ -151,13 +151,13 @@ public final class ShardMap {
    * The incarnation id, which tells this cluster from another that was created from the same
    * settings. It is the {@link #clusterId} if the founder's release chose no other.
    */
-  public UUID foundingId() {
-    return Objects.requireNonNullElse(members.foundingId(), clusterId);
+  public UUID incarnationId() {
+    return Objects.requireNonNullElse(members.incarnationId(), clusterId);
   }
 
-  /** A copy of this version with a {@link #foundingId}, for the first map of a cluster. */
-  public ShardMap foundedAs(UUID foundingId) {
-    return with(version, members.foundedAs(foundingId));
+  /** A copy of this version with a {@link #incarnationId}, for the first map of a cluster. */
+  public ShardMap foundedAs(UUID incarnationId) {
+    return with(version, members.foundedAs(incarnationId));
   }
 
   /** The meta shard; its keys are not part of the clients' key space. */
@@ -316,12 +316,12 @@ public final class ShardMap {
     return grouping.pinned().contains(shardId);
   }
 
-  /** Whether an operator has chosen the replicas of a shard; see {@link Holds}. */
+  /** Whether an operator has chosen the replicas of a shard; see {@link ManualPlacements}. */
   public boolean held(long shardId) {
     return grouping.holds().replicas().contains(shardId);
   }
 
-  /** Whether a shard starts where an operator has split; see {@link Holds}. */
+  /** Whether a shard starts where an operator has split; see {@link ManualPlacements}. */
   public boolean keepsCut(long shardId) {
     return grouping.holds().cuts().contains(shardId);
   }
@@ -502,8 +502,8 @@ public final class ShardMap {
             Shard.fromProto(message.getMeta()),
             message.getShardsList().stream().map(Shard::fromProto).toList());
     // A map from before automatic placement, or from a recovery, does not say who placed what.
-    Holds holds =
-        message.hasHolds() ? Holds.fromProto(message.getHolds()) : Holds.inherited(shards);
+    ManualPlacements holds =
+        message.hasHolds() ? ManualPlacements.fromProto(message.getHolds()) : ManualPlacements.inherited(shards);
     return of(
         message.getVersion(),
         clusterId,

@@ -22,7 +22,7 @@ public final class Splitting {
   private Splitting() {}
 
   /**
-   * An operator wants a shard split. The boundary counts as manual; see {@link Holds}.
+   * An operator wants a shard split. The boundary counts as manual; see {@link ManualPlacements}.
    *
    * @param at first key of the new shard
    * @return the same map when an operator has made that split already, or under way
@@ -42,10 +42,10 @@ public final class Splitting {
       ShardMap map, long shardId, ByteString at, List<ByteString> alsoAt, boolean kept) {
     Shard known = map.byId(shardId);
     if (known != null && known.split() != null && known.split().at().equals(at)) {
-      return kept ? Holds.keepCut(map, known.split().newShardId()) : map;
+      return kept ? ManualPlacements.keepCut(map, known.split().newShardId()) : map;
     }
     if (known != null && at.equals(known.end()) && map.merge(shardId) == null) {
-      return kept ? Holds.keepCut(map, map.find(at).shardId()) : map;
+      return kept ? ManualPlacements.keepCut(map, map.find(at).shardId()) : map;
     }
     Shard shard = Require.dataShardAtRest(map, shardId, "split");
     if (!shard.contains(at) || at.equals(shard.start())) {

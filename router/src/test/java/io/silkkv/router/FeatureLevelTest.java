@@ -50,11 +50,11 @@ class FeatureLevelTest {
   @Test
   void whatWasPlacedBeforeThePlannerCountsAsPlacedByHand() {
     ShardMap four = Membership.join(map, TestMaps.nodes(4).get(3));
-    ShardMap released = Holds.releaseAll(Membership.add(four, 2, "n4"));
+    ShardMap released = ManualPlacements.releaseAll(Membership.add(four, 2, "n4"));
 
     ShardMap early = FeatureLevel.raised(stored(released, 3));
-    assertThat(early.grouping().holds()).isEqualTo(new Holds(Set.of(2L), Set.of(3L)));
-    assertThat(FeatureLevel.raised(stored(released, 4)).grouping().holds()).isEqualTo(Holds.NONE);
+    assertThat(early.grouping().holds()).isEqualTo(new ManualPlacements(Set.of(2L), Set.of(3L)));
+    assertThat(FeatureLevel.raised(stored(released, 4)).grouping().holds()).isEqualTo(ManualPlacements.NONE);
   }
 
   @Test

@@ -46,7 +46,7 @@ class MapHistoryTest {
     change(now -> Membership.add(now, ShardMap.META_SHARD_ID, "n4"));
     change(now -> Membership.settled(now, 1, Set.of("n1", "n2", "n3", "n4")));
     change(now -> PlannedChanges.zone(now, "n2", "west"));
-    change(Holds::releaseAll);
+    change(ManualPlacements::releaseAll);
 
     for (ShardMap known : versions) {
       GetShardMapResponse answer = answer(MapChanges.request(known));
@@ -59,7 +59,7 @@ class MapHistoryTest {
 
   @Test
   void aChangeOfALargeMapIsSmall() {
-    map = Holds.releaseAll(TestMaps.grouped(3, 256, 1));
+    map = ManualPlacements.releaseAll(TestMaps.grouped(3, 256, 1));
     history = MapHistory.NONE.with(map);
     split("middle");
 

@@ -59,7 +59,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final Channel channel;
   private final Session session;
   private final Connections all;
-  private final Surroundings around;
+  private final GatewayContext shared;
   private final RequestParser parser;
   private final Deque<Slot> slots = new ArrayDeque<>();
 
@@ -102,7 +102,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     this.session = session;
     this.all = all;
-    this.around = session.around();
+    this.shared = session.shared();
     this.parser = new RequestParser(session::isAdmitted);
   }
 
@@ -129,7 +129,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         reason == RespMetrics.Eviction.MEMORY
             ? "the gateway's buffers are full"
             : "it reads no replies");
-    around.metrics().evicted(reason);
+    shared.metrics().evicted(reason);
     close();
   }
 
@@ -140,10 +140,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void opened() {
     if (all.add(this)) {
-      around.metrics().totals.accepted++;
+      shared.metrics().totals.accepted++;
     } else {
-      around.metrics().totals.rejected++;
-      around.metrics().evicted(RespMetrics.Eviction.CONNECTIONS);
+      shared.metrics().totals.rejected++;
+      shared.metrics().evicted(RespMetrics.Eviction.CONNECTIONS);
       answer(Reply.error("ERR max number of clients reached"));
       finish();
     }
@@ -153,7 +153,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf more = (ByteBuf) message;
     if (handedBytes.addAndGet(more.readableBytes()) > MAX_HANDED_BYTES
-        && !around.loop().inEventLoop()) {
+        && !shared.loop().inEventLoop()) {
       channel.config().setAutoRead(false);
     }
     onLoop(() -> received(more));
@@ -161,7 +161,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void received(ByteBuf more) {
     handedBytes.addAndGet(-more.readableBytes());
-    around.metrics().totals.inputBytes += more.readableBytes();
+    shared.metrics().totals.inputBytes += more.readableBytes();
     if (session.over) {
       more.release();
       channel.config().setAutoRead(true);
@@ -210,7 +210,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private void onLoop(Runnable event) {
-    if (around.loop().inEventLoop()) {
+    if (shared.loop().inEventLoop()) {
       event.run();
     } else {
       later(event);
@@ -218,7 +218,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private void later(Runnable step) {
-    around
+    shared
         .loop()
         .execute(
             () -> {
@@ -271,7 +271,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Returns whether it has ended for want of input. */
   private boolean runSlice() {
-    sliceEndNanos = around.nanos() + SLICE_NANOS;
+    sliceEndNanos = shared.nanos() + SLICE_NANOS;
     boolean starved = false;
     write();
     while (!starved && mayStart()) {
@@ -279,7 +279,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       waiting = null;
       starved = request == null;
       if (request != null) {
-        long now = around.nanos();
+        long now = shared.nanos();
         start(request, now);
         // While commands run, the slots end the time slice. A pause would only split their job
         // batch.
@@ -299,7 +299,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (!yielded && now - sliceEndNanos >= 0) {
       yielded = true;
       var unused =
-          around
+          shared
               .after(Duration.ZERO)
               .thenRun(
                   () -> {
@@ -322,7 +322,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private boolean isBackedUp() {
-    return unsentBytes >= Math.min(MAX_UNSENT_BYTES, around.settings().bufferBytes() / 4);
+    return unsentBytes >= Math.min(MAX_UNSENT_BYTES, shared.settings().bufferBytes() / 4);
   }
 
   private void start(Request request, long now) {
@@ -348,7 +348,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private void endForProtocol() {
-    around.metrics().evicted(RespMetrics.Eviction.PROTOCOL);
+    shared.metrics().evicted(RespMetrics.Eviction.PROTOCOL);
     session.over = true;
   }
 
@@ -362,7 +362,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                   Reply reply = failure == null ? result : Refusal.replyTo(failure);
                   fill(slot, reply);
                   wake();
-                  around.metrics().answered(command, reply, around.nanos() - start);
+                  shared.metrics().answered(command, reply, shared.nanos() - start);
                 });
   }
 
@@ -398,13 +398,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     for (boolean first = true; mayWrite(); first = false) {
       if (!first) {
-        yieldIfDue(around.nanos());
+        yieldIfDue(shared.nanos());
         if (yielded) {
           return;
         }
       }
       ByteBuf out = pieces != null || slots.element().bytes > WRITE_BYTES ? piece() : replies();
-      around.metrics().totals.outputBytes += out.readableBytes();
+      shared.metrics().totals.outputBytes += out.readableBytes();
       int bytes = out.capacity();
       unsentBytes += bytes;
       unflushed = true;

@@ -71,7 +71,7 @@ final class ConnectionCommands {
               + Integer.MIN_VALUE
               + " and "
               + Integer.MAX_VALUE);
-    } else if (number < 0 || number >= session.around().settings().databases().all().size()) {
+    } else if (number < 0 || number >= session.shared().settings().databases().all().size()) {
       throw new Refusal("ERR DB index is out of range");
     }
     return Reply.OK;
@@ -103,7 +103,7 @@ final class ConnectionCommands {
   /** The token alone says who the user is. */
   private static CompletableFuture<Void> logIn(
       Session session, @Nullable String user, String token) {
-    if (session.around().settings().login() != Login.OFF) {
+    if (session.shared().settings().login() != Login.OFF) {
       return session.logIn(token);
     } else if (user == null) {
       throw new Refusal(

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * at a time. Beyond the limit, the one that holds most is closed. Confined to the event loop.
  */
 final class Connections {
-  private final Surroundings around;
+  private final GatewayContext shared;
   private final Set<Connection> open = new HashSet<>();
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private long openBytes;
@@ -22,13 +22,13 @@ final class Connections {
 
   private boolean draining;
 
-  Connections(Surroundings around) {
-    this.around = around;
+  Connections(GatewayContext shared) {
+    this.shared = shared;
   }
 
   /** False when there are too many. */
   boolean add(Connection connection) {
-    boolean admitted = !draining && open.size() < around.settings().maxConnections();
+    boolean admitted = !draining && open.size() < shared.settings().maxConnections();
     if (admitted) {
       open.add(connection);
       report();
@@ -50,7 +50,7 @@ final class Connections {
     } else {
       abandonedBytes += moreBytes;
     }
-    while (openBytes > around.settings().bufferBytes()) {
+    while (openBytes > shared.settings().bufferBytes()) {
       Collections.max(open, Comparator.comparingLong(Connection::chargedBytes))
           .evict(RespMetrics.Eviction.MEMORY);
     }
@@ -58,12 +58,12 @@ final class Connections {
   }
 
   boolean isUnderPressure() {
-    return openBytes + abandonedBytes > around.settings().bufferBytes() / 2;
+    return openBytes + abandonedBytes > shared.settings().bufferBytes() / 2;
   }
 
   /** Whether new commands must be refused: closing more connections would free nothing. */
   boolean isFull() {
-    return abandonedBytes > around.settings().bufferBytes();
+    return abandonedBytes > shared.settings().bufferBytes();
   }
 
   /** Starts no more commands. Ends when those under way are answered, and all are closed. */
@@ -75,7 +75,7 @@ final class Connections {
   }
 
   private void report() {
-    around.metrics().usage(open.size(), openBytes + abandonedBytes);
+    shared.metrics().usage(open.size(), openBytes + abandonedBytes);
     if (draining && open.isEmpty()) {
       drained.complete(null);
     }

@@ -46,7 +46,7 @@ final class DatabaseCounts {
   record Result(Map<Integer, Count> databases, long startNanos) {}
 
   private final AsyncKvClient client;
-  private final Surroundings around;
+  private final GatewayContext shared;
   private @Nullable Result result;
 
   /** Null while no scan runs. */
@@ -55,10 +55,10 @@ final class DatabaseCounts {
   private long nextNanos;
   private long seen;
 
-  DatabaseCounts(AsyncKvClient client, Surroundings around) {
+  DatabaseCounts(AsyncKvClient client, GatewayContext shared) {
     this.client = client;
-    this.around = around;
-    this.nextNanos = around.nanos();
+    this.shared = shared;
+    this.nextNanos = shared.nanos();
   }
 
   /** Null if the keys have not been counted, or could not be. */
@@ -68,24 +68,24 @@ final class DatabaseCounts {
 
   /** Counts again if that is due. Never fails, and does not wait for a long scan. */
   CompletableFuture<Void> refresh() {
-    long start = around.nanos();
+    long start = shared.nanos();
     if (awaited != null) {
       return awaited;
     } else if (start - nextNanos < 0) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<Void> wait = around.after(MAX_WAIT);
+    CompletableFuture<Void> wait = shared.after(MAX_WAIT);
     awaited = wait;
     seen = 0;
     Map<Integer, Count> counts = new TreeMap<>();
-    Databases databases = around.settings().databases();
+    Databases databases = shared.settings().databases();
     var unused =
         scan(List.of(databases.first().range("")), counts)
             .thenCompose(whole -> Refusal.ifPermitted(scan(databases.otherRanges(), counts)))
             .whenComplete(
                 (permitted, failure) -> {
                   result = failure == null && seen <= MAX_KEYS ? new Result(counts, start) : null;
-                  long now = around.nanos();
+                  long now = shared.nanos();
                   long pause = seen > FEW_KEYS ? PAUSE_FACTOR * (now - start) : 0;
                   nextNanos = now + pause + (failure == null ? 0 : PAUSE_AFTER_FAILURE.toNanos());
                   awaited = null;
@@ -97,11 +97,11 @@ final class DatabaseCounts {
   private CompletableFuture<Boolean> scan(List<StoredRange> ranges, Map<Integer, Count> counts) {
     List<ScanOptions> scans =
         ranges.stream().map(range -> range.scan().keysOnly().pageBytes(PAGE_BYTES)).toList();
-    return ScanReader.read(client, around, scans, entry -> count(entry, counts));
+    return ScanReader.read(client, shared, scans, entry -> count(entry, counts));
   }
 
   private boolean count(KvEntry entry, Map<Integer, Count> counts) {
-    int database = around.settings().databases().of(Bytes.text(entry.key())).number;
+    int database = shared.settings().databases().of(Bytes.text(entry.key())).number;
     Count count = counts.computeIfAbsent(database, number -> new Count());
     count.keys++;
     entry

@@ -88,7 +88,7 @@ final class Draft {
 
   private final Map<String, Optional<FoundKey>> read;
   private final long now;
-  private final Effort effort;
+  private final WorkBudget effort;
   private final Map<String, Slot> slots = new LinkedHashMap<>();
   private Database database;
   private long changedBytes;
@@ -100,7 +100,7 @@ final class Draft {
    * @param read the keys that were read; all others seem absent
    * @param now of the wall clock, in milliseconds
    */
-  Draft(Map<String, Optional<FoundKey>> read, long now, Database database, Effort effort) {
+  Draft(Map<String, Optional<FoundKey>> read, long now, Database database, WorkBudget effort) {
     this.effort = effort;
     this.read = read;
     this.now = now;
@@ -117,7 +117,7 @@ final class Draft {
     return now;
   }
 
-  Effort effort() {
+  WorkBudget effort() {
     return effort;
   }
 
@@ -126,7 +126,7 @@ final class Draft {
     if (chars == null) {
       return Reply.NIL;
     }
-    effort.spend(Effort.ITEM);
+    effort.spend(WorkBudget.ITEM);
     effort.copy(chars.length());
     return Reply.bulk(chars.toString());
   }
@@ -327,9 +327,9 @@ final class Draft {
    *
    * @param counters the results of the batch's increments
    */
-  Draft rewound(List<Long> counters, Effort fresh) {
+  Draft rewound(List<Long> counters, WorkBudget fresh) {
     Map<String, Optional<FoundKey>> before = new HashMap<>(read);
-    fresh.spend(Effort.ITEM * slots.size());
+    fresh.spend(WorkBudget.ITEM * slots.size());
     List<String> keys = keys(slot -> slot.counter);
     for (int i = 0; i < keys.size(); i++) {
       String key = keys.get(i);
@@ -403,7 +403,7 @@ final class Draft {
   private Slot slot(String stored) {
     Slot slot = slots.get(stored);
     if (slot == null) {
-      effort.spend(4 * Effort.ITEM + stored.length());
+      effort.spend(4 * WorkBudget.ITEM + stored.length());
       slot = new Slot(read.getOrDefault(stored, Optional.empty()).orElse(null));
       slots.put(stored, slot);
     }

@@ -38,13 +38,13 @@ final class Fields {
     this.table = new int[2 * size + 1];
   }
 
-  static Fields of(byte[] stored, Effort effort) {
+  static Fields of(byte[] stored, WorkBudget effort) {
     effort.copy(stored.length);
     int count = count(stored);
     if (count <= 0) {
       throw Value.unreadable();
     }
-    effort.spend(count * Effort.ITEM);
+    effort.spend(count * WorkBudget.ITEM);
     var fields = new Fields(stored, count);
     for (int at = Value.START; at < stored.length; at = fields.next(at)) {
       int length = length(stored, at);
@@ -59,8 +59,8 @@ final class Fields {
   }
 
   /** Another client of the cluster may have stored a field twice. Then its last value counts. */
-  private byte[] withoutRepeats(Effort effort) {
-    effort.spend(4 * Effort.ITEM * size + bytes.length);
+  private byte[] withoutRepeats(WorkBudget effort) {
+    effort.spend(4 * WorkBudget.ITEM * size + bytes.length);
     var hash = new HashValue(NONE, effort);
     for (int at = Value.START; at < bytes.length; at = next(at)) {
       hash.put(field(at).toString(), value(at).toString());
@@ -127,10 +127,10 @@ final class Fields {
   }
 
   /** The fields by rank. */
-  Ranking ranking(Effort effort) {
+  Ranking ranking(WorkBudget effort) {
     long[] sorted = ranked;
     if (sorted == null) {
-      effort.spend(2 * Effort.ITEM * size);
+      effort.spend(2 * WorkBudget.ITEM * size);
       effort.copy(bytes.length);
       sorted = new long[size];
       int index = 0;

@@ -85,7 +85,7 @@ final class Glob {
     return prefix.toString();
   }
 
-  /** The most that all matches together take to prepare; see {@link Effort}. */
+  /** The most that all matches together take to prepare; see {@link WorkBudget}. */
   long setupSteps() {
     return (long) BYTE_VALUES * elements.size();
   }

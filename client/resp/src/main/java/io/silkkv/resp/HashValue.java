@@ -29,7 +29,7 @@ final class HashValue implements Value {
   }
 
   private final Fields stored;
-  private final Effort effort;
+  private final WorkBudget effort;
 
   /** The new values of stored fields, by offset. Empty for one that is removed. */
   private final Map<Integer, Optional<String>> replaced = new TreeMap<>();
@@ -44,7 +44,7 @@ final class HashValue implements Value {
   /** As stored; at most {@link Value#MAX_BYTES}. */
   private long bytes;
 
-  HashValue(Fields stored, Effort effort) {
+  HashValue(Fields stored, WorkBudget effort) {
     this.stored = stored;
     this.effort = effort;
     this.size = stored.size();
@@ -94,7 +94,7 @@ final class HashValue implements Value {
 
   /** Visits the fields and their values. */
   void forEach(BiConsumer<CharSequence, CharSequence> visitor) {
-    effort.spend(Effort.ITEM * (stored.size() + added.size()));
+    effort.spend(WorkBudget.ITEM * (stored.size() + added.size()));
     for (int offset = START; offset < stored.end(); offset = stored.next(offset)) {
       visit(offset, visitor);
     }
@@ -132,7 +132,7 @@ final class HashValue implements Value {
       visitor.accept(next.field(), added.getOrDefault(next.field(), ""));
     }
     int behind = ranking.before(end);
-    effort.spend(Effort.ITEM * (taken + behind - first));
+    effort.spend(WorkBudget.ITEM * (taken + behind - first));
     for (int number = first; number < behind; number++) {
       visit(ranking.offset(number), visitor);
     }
@@ -141,7 +141,7 @@ final class HashValue implements Value {
 
   private NavigableSet<Ranked> addedByRank() {
     if (addedByRank == null) {
-      effort.spend(8 * Effort.ITEM * added.size());
+      effort.spend(8 * WorkBudget.ITEM * added.size());
       addedByRank = new TreeSet<>(Ranked.ORDER);
       added.keySet().stream().map(Ranked::of).forEach(addedByRank::add);
     }

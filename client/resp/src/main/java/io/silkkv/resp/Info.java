@@ -26,10 +26,10 @@ final class Info {
   }
 
   static Info of(Session session) {
-    Surroundings around = session.around();
+    GatewayContext shared = session.shared();
     DatabaseCounts.Result census =
         session.isAdmitted() ? session.keyspace().census().result() : null;
-    Duration uptime = Duration.ofNanos(around.nanos() - around.startNanos());
+    Duration uptime = Duration.ofNanos(shared.nanos() - shared.startNanos());
     long heap = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     return new Info(
         List.of(
@@ -43,8 +43,8 @@ final class Info {
                 "uptime_in_days:" + uptime.toDays()),
             List.of(
                 "Clients",
-                "connected_clients:" + around.metrics().connections(),
-                "maxclients:" + around.settings().maxConnections(),
+                "connected_clients:" + shared.metrics().connections(),
+                "maxclients:" + shared.settings().maxConnections(),
                 "blocked_clients:0"),
             List.of(
                 "Memory",
@@ -53,9 +53,9 @@ final class Info {
                 "maxmemory:0",
                 "maxmemory_policy:noeviction"),
             List.of("Persistence", "loading:0"),
-            stats(around, census),
+            stats(shared, census),
             List.of("Replication", "role:master", "connected_slaves:0"),
-            commandStats(around.metrics()),
+            commandStats(shared.metrics()),
             List.of("Cluster", "cluster_enabled:0"),
             keyspace(census)));
   }
@@ -74,9 +74,9 @@ final class Info {
         || ((asked.isEmpty() || asked.contains("default")) && !section.equals("commandstats"));
   }
 
-  private static List<String> stats(Surroundings around, DatabaseCounts.@Nullable Result census) {
-    RespMetrics.Totals totals = around.metrics().totals;
-    Collection<RespMetrics.Calls> calls = around.metrics().calls().values();
+  private static List<String> stats(GatewayContext shared, DatabaseCounts.@Nullable Result census) {
+    RespMetrics.Totals totals = shared.metrics().totals;
+    Collection<RespMetrics.Calls> calls = shared.metrics().calls().values();
     List<String> lines =
         new ArrayList<>(
             List.of(
@@ -90,7 +90,7 @@ final class Info {
                 "total_error_replies:" + calls.stream().mapToLong(each -> each.failed).sum(),
                 "unsupported_commands:" + totals.unsupported));
     if (census != null) {
-      long age = TimeUnit.NANOSECONDS.toSeconds(around.nanos() - census.startNanos());
+      long age = TimeUnit.NANOSECONDS.toSeconds(shared.nanos() - census.startNanos());
       lines.add("keyspace_age_seconds:" + age);
     }
     return lines;

@@ -104,7 +104,7 @@ final class KeyTurns {
   }
 
   private final AsyncKvClient client;
-  private final Surroundings around;
+  private final GatewayContext shared;
 
   /** Null if the cluster has no place for tickets. */
   private final @Nullable String directory;
@@ -120,12 +120,12 @@ final class KeyTurns {
   private boolean polling;
   private boolean available;
 
-  KeyTurns(AsyncKvClient client, Surroundings around, RandomGenerator random) {
+  KeyTurns(AsyncKvClient client, GatewayContext shared, RandomGenerator random) {
     this.client = client.withDeadline(TTL);
-    this.around = around;
-    this.directory = around.settings().databases().internal("turn/");
+    this.shared = shared;
+    this.directory = shared.settings().databases().internal("turn/");
     this.gateway = "/" + Long.toHexString(random.nextLong()) + "/";
-    this.nextPollNanos = around.nanos();
+    this.nextPollNanos = shared.nanos();
   }
 
   /**
@@ -134,7 +134,7 @@ final class KeyTurns {
    * @param losing whether the round needs other gateways to yield
    */
   CompletableFuture<Turn> await(List<String> storedKeys, boolean losing) {
-    long overdue = around.nanos() - nextPollNanos;
+    long overdue = shared.nanos() - nextPollNanos;
     if (overdue > TTL.toNanos()) {
       queue = List.of();
     }
@@ -183,7 +183,7 @@ final class KeyTurns {
       batch.delete(Bytes.of(replaced.stored.name()));
     }
     own.add(ticket);
-    around.metrics().turn();
+    shared.metrics().turn();
     var unused =
         client
             .commit(batch.withoutVersions())
@@ -211,7 +211,7 @@ final class KeyTurns {
     List<KvEntry> found = new ArrayList<>();
     var unused =
         ScanReader.read(
-                client, around, List.of(recent.scan().limit(MAX_POLLED_TICKETS)), found::add)
+                client, shared, List.of(recent.scan().limit(MAX_POLLED_TICKETS)), found::add)
             .whenCompleteAsync(
                 (whole, failure) -> {
                   polling = false;
@@ -221,12 +221,12 @@ final class KeyTurns {
                     suspend(failure);
                   }
                 },
-                around.loop());
+                shared.loop());
   }
 
   private void polled(List<KvEntry> found, List<Ticket> waiting) {
     available = true;
-    nextPollNanos = around.nanos() + POLL_WHILE_WRITING.toNanos();
+    nextPollNanos = shared.nanos() + POLL_WHILE_WRITING.toNanos();
     found.sort(Comparator.comparingLong(KvEntry::version));
     queue = found.stream().map(StoredTicket::decode).toList();
     for (Ticket ticket : waiting) {
@@ -235,7 +235,7 @@ final class KeyTurns {
       }
     }
     if (own.stream().anyMatch(Ticket::isWaiting)) {
-      var unused = around.after(POLL_WHILE_WAITING).thenRun(this::poll);
+      var unused = shared.after(POLL_WHILE_WAITING).thenRun(this::poll);
     }
   }
 
@@ -258,14 +258,14 @@ final class KeyTurns {
           Refusal.cause(failure).getMessage());
     }
     available = false;
-    nextPollNanos = around.nanos() + (denied ? POLL_WHEN_DENIED : TTL).toNanos();
+    nextPollNanos = shared.nanos() + (denied ? POLL_WHEN_DENIED : TTL).toNanos();
     List<Ticket> dropped = List.copyOf(own);
     own.clear();
     dropped.forEach(Ticket::begin);
   }
 
   private long second() {
-    return around.clock().instant().getEpochSecond();
+    return shared.clock().instant().getEpochSecond();
   }
 
   /** A ticket of this gateway. */
@@ -280,7 +280,7 @@ final class KeyTurns {
     /** Releases it. Null while a round uses it or waits for it. */
     @Nullable Future<?> idle;
 
-    private final long takenNanos = around.nanos();
+    private final long takenNanos = shared.nanos();
     private long beganNanos;
     private int rounds;
 
@@ -293,7 +293,7 @@ final class KeyTurns {
     }
 
     boolean isExpired() {
-      return around.nanos() - takenNanos > TTL.toNanos();
+      return shared.nanos() - takenNanos > TTL.toNanos();
     }
 
     boolean covers(List<Integer> keys, boolean losing) {
@@ -308,7 +308,7 @@ final class KeyTurns {
         idle.cancel(false);
         idle = null;
       }
-      beganNanos = around.nanos();
+      beganNanos = shared.nanos();
       granted.complete(this);
     }
 
@@ -316,8 +316,8 @@ final class KeyTurns {
     public void end(boolean conditional, boolean lost) {
       needed |= conditional;
       rounds += lost ? 0 : 1;
-      long nanos = Math.min(around.nanos() - beganNanos, MAX_IDLE.toNanos());
-      idle = around.loop().schedule(this::release, nanos, TimeUnit.NANOSECONDS);
+      long nanos = Math.min(shared.nanos() - beganNanos, MAX_IDLE.toNanos());
+      idle = shared.loop().schedule(this::release, nanos, TimeUnit.NANOSECONDS);
     }
 
     void release() {

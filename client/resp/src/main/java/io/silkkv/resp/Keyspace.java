@@ -13,25 +13,25 @@ import java.util.concurrent.CompletableFuture;
 final class Keyspace implements AutoCloseable {
   private final KvClient client;
   private final WatchRegistry watches = new WatchRegistry();
-  private final Surroundings around;
+  private final GatewayContext shared;
   private final DatabaseCounts census;
   private final KeyQueues queues;
   private final Scans scans;
 
-  Keyspace(KvClientBuilder cluster, Surroundings around) {
+  Keyspace(KvClientBuilder cluster, GatewayContext shared) {
     client =
         cluster
-            .callbackExecutor(around.loop())
+            .callbackExecutor(shared.loop())
             .waitForRoom(false)
             .maxInFlightCalls(3 * KeyQueues.MAX_CALLS)
             .build();
-    this.around = around;
+    this.shared = shared;
     var random = new SplittableRandom();
     var rounds =
-        new Rounds(client.async(), watches, new KeyTurns(client.async(), around, random), around);
-    queues = new KeyQueues(rounds::run, around.loop(), around::nanos);
-    scans = new Scans(client.async(), new Cursors(random), around);
-    census = new DatabaseCounts(client.async(), around);
+        new Rounds(client.async(), watches, new KeyTurns(client.async(), shared, random), shared);
+    queues = new KeyQueues(rounds::run, shared.loop(), shared::nanos);
+    scans = new Scans(client.async(), new Cursors(random), shared);
+    census = new DatabaseCounts(client.async(), shared);
   }
 
   AsyncKvClient client() {
@@ -39,7 +39,7 @@ final class Keyspace implements AutoCloseable {
   }
 
   Pipeline newPipeline() {
-    return new Pipeline(queues, around.loop(), around::nanos);
+    return new Pipeline(queues, shared.loop(), shared::nanos);
   }
 
   DatabaseCounts census() {

@@ -49,7 +49,7 @@ final class Logins {
   }
 
   private final Supplier<KvClientBuilder> cluster;
-  private final Surroundings around;
+  private final GatewayContext shared;
   private final @Nullable Keyspace own;
 
   /** Least recently used first. */
@@ -65,11 +65,11 @@ final class Logins {
   /** Probes the cluster while there is no other client. Created on demand. */
   private @Nullable Keyspace anonymous;
 
-  Logins(Supplier<KvClientBuilder> cluster, Surroundings around) {
+  Logins(Supplier<KvClientBuilder> cluster, GatewayContext shared) {
     this.cluster = cluster;
-    this.around = around;
+    this.shared = shared;
     this.own =
-        around.settings().login() == Login.REQUIRED ? null : new Keyspace(cluster.get(), around);
+        shared.settings().login() == Login.REQUIRED ? null : new Keyspace(cluster.get(), shared);
   }
 
   /** For connections without a token; null when they get nothing. */
@@ -116,7 +116,7 @@ final class Logins {
     if (!clients.isEmpty()) {
       return probe(clients);
     } else if (anonymous == null) {
-      anonymous = new Keyspace(cluster.get(), around);
+      anonymous = new Keyspace(cluster.get(), shared);
     }
     return probe(List.of(anonymous));
   }
@@ -127,14 +127,14 @@ final class Logins {
         .get(0)
         .client()
         .withDeadline(PROBE_DEADLINE)
-        .get(Bytes.of(around.settings().databases().first().stored("?")))
+        .get(Bytes.of(shared.settings().databases().first().stored("?")))
         .thenAccept(any -> {})
         .exceptionallyCompose(
             failure -> {
               boolean denied =
                   Refusal.has(failure, ErrorReason.PERMISSION_DENIED)
                       || (Refusal.has(failure, ErrorReason.UNAUTHENTICATED)
-                          && around.settings().login() != Login.OFF);
+                          && shared.settings().login() != Login.OFF);
               if (!denied) {
                 return CompletableFuture.failedFuture(failure);
               }
@@ -171,7 +171,7 @@ final class Logins {
         new Entry(
             token,
             CompletableFuture.supplyAsync(() -> connect(token), connecting)
-                .whenCompleteAsync((keyspace, failure) -> {}, around.loop()));
+                .whenCompleteAsync((keyspace, failure) -> {}, shared.loop()));
     byToken.put(token, entry);
     return entry;
   }
@@ -184,7 +184,7 @@ final class Logins {
     } catch (IllegalArgumentException noToken) {
       throw wrongToken();
     }
-    return new Keyspace(builder, around);
+    return new Keyspace(builder, shared);
   }
 
   private void retire(Entry entry) {
@@ -203,7 +203,7 @@ final class Logins {
             .exceptionally(neverOpened -> null);
     closing.add(closed);
     var unused =
-        closed.thenRunAsync(() -> closing.removeIf(CompletableFuture::isDone), around.loop());
+        closed.thenRunAsync(() -> closing.removeIf(CompletableFuture::isDone), shared.loop());
   }
 
   static Refusal wrongToken() {

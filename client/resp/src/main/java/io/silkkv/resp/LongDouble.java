@@ -31,7 +31,7 @@ record LongDouble(@Nullable BigDecimal value) {
           "(?i)([+-]?)0x(?=\\.?\\p{XDigit})(\\p{XDigit}*+)\\.?(\\p{XDigit}*+)(?:p([+-]?\\d{1,5}))?");
 
   /** Spends the steps for a sum too. */
-  static LongDouble parse(CharSequence chars, String error, Effort effort) {
+  static LongDouble parse(CharSequence chars, String error, WorkBudget effort) {
     if (chars.length() >= MAX_TEXT) {
       throw new Refusal(error);
     }
@@ -59,7 +59,7 @@ record LongDouble(@Nullable BigDecimal value) {
         .toPlainString();
   }
 
-  private static @Nullable BigDecimal exact(String text, Effort effort) {
+  private static @Nullable BigDecimal exact(String text, WorkBudget effort) {
     if (DECIMAL.matcher(text).matches()) {
       var decimal = new BigDecimal(text);
       spend(Math.abs(decimal.scale()), effort);
@@ -82,8 +82,8 @@ record LongDouble(@Nullable BigDecimal value) {
   }
 
   /** Exact arithmetic takes the square of the digits. */
-  private static void spend(long digits, Effort effort) {
-    effort.spend(4 * Effort.ITEM + digits * digits / 8);
+  private static void spend(long digits, WorkBudget effort) {
+    effort.spend(4 * WorkBudget.ITEM + digits * digits / 8);
   }
 
   /** Null when out of range. */

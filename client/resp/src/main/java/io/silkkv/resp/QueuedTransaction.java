@@ -118,8 +118,8 @@ final class QueuedTransaction {
         keys,
         bytes,
         draft ->
-            watch == null || session.around().onLoop(() -> watch.holds(draft))
-                ? play(bodies, draft)
+            watch == null || session.shared().onLoop(() -> watch.holds(draft))
+                ? execute(bodies, draft)
                 : Reply.NIL_ARRAY);
   }
 
@@ -132,7 +132,7 @@ final class QueuedTransaction {
     };
   }
 
-  private static Reply play(List<Function<Draft, Reply>> bodies, Draft draft) {
+  private static Reply execute(List<Function<Draft, Reply>> bodies, Draft draft) {
     List<Reply> replies = new ArrayList<>();
     long size = 0;
     // A reply or a change that is too large fails the whole round, so its rest is of no use.

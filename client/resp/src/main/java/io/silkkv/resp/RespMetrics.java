@@ -142,7 +142,7 @@ final class RespMetrics {
 
   private Counter firstUnsupported(String command) {
     LOG.warn(
-        "A client sent the unsupported command {}; see docs/redis.md. Further calls are only counted",
+        "A client sent the unsupported command {}; see docs/develop/redis.md. Further calls are only counted",
         command.toUpperCase(Locale.ROOT).replace('|', ' '));
     return Counter.builder("silkkv.resp.unsupported")
         .description("Calls of commands that the gateway does not support")

@@ -33,7 +33,7 @@ public final class RespServer implements AutoCloseable {
   private static final int DRAIN_SECONDS = 5;
   private static final int BACKLOG = 1024;
 
-  private final Surroundings around;
+  private final GatewayContext shared;
   private final Logins logins;
   private final Connections connections;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -46,15 +46,15 @@ public final class RespServer implements AutoCloseable {
       InetSocketAddress address,
       @Nullable SslContext tls,
       Logins logins,
-      Surroundings around,
+      GatewayContext shared,
       int socketThreads) {
-    this.around = around;
+    this.shared = shared;
     this.logins = logins;
-    this.connections = new Connections(around);
-    this.sockets = SocketLoops.beside(around, socketThreads);
+    this.connections = new Connections(shared);
+    this.sockets = SocketLoops.beside(shared, socketThreads);
     this.listening =
         new ServerBootstrap()
-            .group(around.loop(), sockets)
+            .group(shared.loop(), sockets)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -94,10 +94,10 @@ public final class RespServer implements AutoCloseable {
         new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("silkkv-resp"), NioIoHandler.newFactory())
             .next();
-    var around = new Surroundings(settings, loop, Clock.systemUTC(), new RespMetrics(registry));
+    var shared = new GatewayContext(settings, loop, Clock.systemUTC(), new RespMetrics(registry));
     RespServer server;
     try {
-      server = new RespServer(address, tls, new Logins(cluster, around), around, socketThreads);
+      server = new RespServer(address, tls, new Logins(cluster, shared), shared, socketThreads);
     } catch (RuntimeException unusable) {
       stop(loop);
       throw unusable;
@@ -126,7 +126,7 @@ public final class RespServer implements AutoCloseable {
         .pipeline()
         .addLast(
             new Connection(
-                channel, new Session(lastId.incrementAndGet(), logins, around), connections));
+                channel, new Session(lastId.incrementAndGet(), logins, shared), connections));
   }
 
   /** Where it listens. */
@@ -144,7 +144,7 @@ public final class RespServer implements AutoCloseable {
     return CompletableFuture.completedFuture(logins)
         .thenComposeAsync(
             all -> closed.get() ? CompletableFuture.<Void>completedFuture(null) : all.probe(),
-            around.loop())
+            shared.loop())
         .handle((answered, failure) -> obstacle(failure));
   }
 
@@ -164,15 +164,15 @@ public final class RespServer implements AutoCloseable {
     if (closed.getAndSet(true)) {
       return;
     }
-    EventLoop loop = around.loop();
+    EventLoop loop = shared.loop();
     var unused = listening.channel().close().awaitUninterruptibly();
     CompletableFuture.completedFuture(connections)
         .thenComposeAsync(Connections::drain, loop)
         .completeOnTimeout(null, DRAIN_SECONDS, TimeUnit.SECONDS)
         .thenComposeAsync(drained -> logins.close(), loop)
         .join();
-    around.scripts().close();
-    around.tiers().close();
+    shared.scripts().close();
+    shared.tiers().close();
     stop(sockets);
     stop(loop);
   }

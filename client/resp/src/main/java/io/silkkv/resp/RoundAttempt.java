@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RoundAttempt {
   /** What all attempts of one keyspace use. */
-  record Context(AsyncKvClient client, Reads reads, WatchRegistry watches, Surroundings around) {}
+  record Context(AsyncKvClient client, RoundReader reads, WatchRegistry watches, GatewayContext shared) {}
 
   /**
    * The result of executing the jobs on a draft.
@@ -92,7 +92,7 @@ final class RoundAttempt {
   }
 
   private CompletableFuture<Optional<List<Reply>>> read(List<String> wanted, boolean snapshot) {
-    Reads reads = context.reads();
+    RoundReader reads = context.reads();
     boolean apart = !snapshot && wanted.size() > 1;
     if (apart && JobBatch.onlyRead(jobs)) {
       return reads.together(wanted, deadline).thenCompose(this::executeOn);
@@ -117,12 +117,12 @@ final class RoundAttempt {
     for (Optional<FoundKey> found : read.values()) {
       bytes += found.isPresent() ? found.get().value().length() : 0;
     }
-    Surroundings around = context.around();
+    GatewayContext shared = context.shared();
     return (script == null
-            ? around.tiers().play(bytes, effort -> play(read, effort))
-            : around
+            ? shared.tiers().execute(bytes, effort -> execute(read, effort))
+            : shared
                 .scripts()
-                .play(script.connection, bytes, () -> play(read, new Effort(Lanes.MAX_STEPS))))
+                .execute(script.connection, bytes, () -> execute(read, new WorkBudget(ExecutionTiers.MAX_STEPS))))
         .thenCompose(
             executed ->
                 executed.missing().isEmpty()
@@ -131,19 +131,19 @@ final class RoundAttempt {
   }
 
   /** On any thread. */
-  private Execution play(Map<String, Optional<FoundKey>> read, Effort effort) {
-    Surroundings around = context.around();
+  private Execution execute(Map<String, Optional<FoundKey>> read, WorkBudget effort) {
+    GatewayContext shared = context.shared();
     // In this order, a pause in between makes no key expire early.
-    long now = around.clock().millis();
-    long draftedNanos = around.nanos();
-    var draft = new Draft(read, now, around.settings().databases().first(), effort);
-    List<Reply> replies = play(draft);
+    long now = shared.clock().millis();
+    long draftedNanos = shared.nanos();
+    var draft = new Draft(read, now, shared.settings().databases().first(), effort);
+    List<Reply> replies = execute(draft);
     List<String> missing = read.size() == keys.size() ? List.of() : draft.keysToRead();
     if (!missing.isEmpty()) {
       return new Execution(draft, replies, missing, null);
     }
     draft.checkNotRefused();
-    long ageMillis = TimeUnit.NANOSECONDS.toMillis(around.nanos() - draftedNanos);
+    long ageMillis = TimeUnit.NANOSECONDS.toMillis(shared.nanos() - draftedNanos);
     return new Execution(
         draft,
         replies,
@@ -151,7 +151,7 @@ final class RoundAttempt {
         draft.hasChanged() ? draft.batch(ageMillis).withoutVersions() : null);
   }
 
-  private List<Reply> play(Draft draft) {
+  private List<Reply> execute(Draft draft) {
     List<Reply> replies = new ArrayList<>(jobs.size());
     long bytes = 0;
     for (Job job : jobs) {
@@ -204,9 +204,9 @@ final class RoundAttempt {
       return CompletableFuture.completedFuture(Optional.of(executed.replies()));
     }
     return context
-        .around()
+        .shared()
         .tiers()
-        .replay(
+        .executeAgain(
             effort -> {
               Draft counted = draft.rewound(counters, effort);
               return Optional.of(jobs.stream().map(job -> job.run(counted)).toList());

@@ -39,26 +39,26 @@ final class Rounds {
 
   private final RoundAttempt.Context context;
   private final KeyTurns turns;
-  private final Surroundings around;
+  private final GatewayContext shared;
   private long nextWarningNanos;
 
-  Rounds(AsyncKvClient client, WatchRegistry watches, KeyTurns turns, Surroundings around) {
+  Rounds(AsyncKvClient client, WatchRegistry watches, KeyTurns turns, GatewayContext shared) {
     this.context =
         new RoundAttempt.Context(
-            client, new Reads(client, around.values(), around::nanos), watches, around);
+            client, new RoundReader(client, shared.values(), shared::nanos), watches, shared);
     this.turns = turns;
-    this.around = around;
-    this.nextWarningNanos = around.nanos();
+    this.shared = shared;
+    this.nextWarningNanos = shared.nanos();
   }
 
   /** Ends when all jobs have their replies, and never with a failure. */
   CompletableFuture<Void> run(List<Job> jobs) {
-    around.metrics().round();
+    shared.metrics().round();
     return run(jobs, newDeadline(), 0);
   }
 
   private long newDeadline() {
-    return around.nanos() + MAX_WAIT_NANOS;
+    return shared.nanos() + MAX_WAIT_NANOS;
   }
 
   private CompletableFuture<Void> run(List<Job> jobs, long deadline, int losses) {
@@ -99,8 +99,8 @@ final class Rounds {
 
   private CompletableFuture<Void> retry(
       List<Job> jobs, List<String> keys, long deadline, int losses) {
-    around.metrics().conflict();
-    if (around.nanos() - deadline > 0) {
+    shared.metrics().conflict();
+    if (shared.nanos() - deadline > 0) {
       return fail(
           jobs,
           Reply.error("TRYAGAIN others kept changing the command's keys, and it was not run"));
@@ -123,9 +123,9 @@ final class Rounds {
   }
 
   private CompletableFuture<Void> recover(List<Job> jobs, long deadline, Throwable failure) {
-    boolean inTime = around.nanos() - deadline < 0;
+    boolean inTime = shared.nanos() - deadline < 0;
     if (inTime && Refusal.isOverload(failure)) {
-      return around.after(OVERLOAD_PAUSE).thenCompose(over -> run(jobs, deadline, 0));
+      return shared.after(OVERLOAD_PAUSE).thenCompose(over -> run(jobs, deadline, 0));
     }
     boolean refused =
         failure instanceof Refusal
@@ -138,7 +138,7 @@ final class Rounds {
       return inTime ? inHalves(jobs, deadline, 0) : fail(jobs, WAITED_TOO_LONG);
     } else if (jobs.size() == 1
         && first.kind == Job.Kind.DELETE
-        && !around.settings().atomicDeletes()
+        && !shared.settings().atomicDeletes()
         && first.keys.size() > 1
         && Refusal.isTooLarge(failure)) {
       return deleteInHalves(first);
@@ -152,13 +152,13 @@ final class Rounds {
   }
 
   private CompletableFuture<Void> deleteInHalves(Job whole) {
-    if (around.nanos() - nextWarningNanos >= 0) {
-      nextWarningNanos = around.nanos() + WARNING_PAUSE.toNanos();
+    if (shared.nanos() - nextWarningNanos >= 0) {
+      nextWarningNanos = shared.nanos() + WARNING_PAUSE.toNanos();
       LOG.warn(
           "A DEL or UNLINK of at least {} keys exceeds the limits of a transaction, and is not atomic. Use --atomic-deletes to refuse such commands",
           whole.keys.size());
     }
-    around.metrics().splitDelete();
+    shared.metrics().splitDelete();
     List<Job> halves = whole.halves.get();
     return delete(halves.get(0))
         .thenCompose(

@@ -21,12 +21,12 @@ final class ScanReader implements Flow.Subscriber<KvEntry> {
 
   private final CompletableFuture<Boolean> done = new CompletableFuture<>();
   private final Predicate<KvEntry> visitor;
-  private final Surroundings around;
+  private final GatewayContext shared;
   private Flow.@Nullable Subscription subscription;
   private long portionBytes;
 
-  ScanReader(Surroundings around, Predicate<KvEntry> visitor) {
-    this.around = around;
+  ScanReader(GatewayContext shared, Predicate<KvEntry> visitor) {
+    this.shared = shared;
     this.visitor = visitor;
   }
 
@@ -37,16 +37,16 @@ final class ScanReader implements Flow.Subscriber<KvEntry> {
    */
   static CompletableFuture<Boolean> read(
       AsyncKvClient client,
-      Surroundings around,
+      GatewayContext shared,
       List<ScanOptions> scans,
       Predicate<KvEntry> visitor) {
     if (scans.isEmpty()) {
       return CompletableFuture.completedFuture(true);
     }
-    var reader = new ScanReader(around, visitor);
+    var reader = new ScanReader(shared, visitor);
     client.scan(scans.get(0)).subscribe(reader);
     return reader.done.thenCompose(
-        more -> more ? read(client, around, scans.subList(1, scans.size()), visitor) : reader.done);
+        more -> more ? read(client, shared, scans.subList(1, scans.size()), visitor) : reader.done);
   }
 
   @Override
@@ -65,7 +65,7 @@ final class ScanReader implements Flow.Subscriber<KvEntry> {
       requestNext();
     } else {
       portionBytes = 0;
-      var unused = around.after(Duration.ZERO).thenRun(this::requestNext);
+      var unused = shared.after(Duration.ZERO).thenRun(this::requestNext);
     }
   }
 

@@ -67,10 +67,10 @@ final class Scans {
 
   private final AsyncKvClient client;
   private final Cursors cursors;
-  private final Surroundings around;
+  private final GatewayContext shared;
 
-  Scans(AsyncKvClient client, Cursors cursors, Surroundings around) {
-    this.around = around;
+  Scans(AsyncKvClient client, Cursors cursors, GatewayContext shared) {
+    this.shared = shared;
     this.client = client;
     this.cursors = cursors;
   }
@@ -110,7 +110,7 @@ final class Scans {
     Database selected = session.database();
     Scans scans = session.keyspace().scans();
     List<Database> others =
-        session.around().settings().databases().all().stream()
+        session.shared().settings().databases().all().stream()
             .filter(database -> database != selected && args.name().equals("flushall"))
             .toList();
     return scans.delete(selected).thenCompose(done -> scans.deletePermitted(others));
@@ -133,7 +133,7 @@ final class Scans {
   }
 
   private static void checkFlush(Session session, Args args, int from) {
-    if (!session.around().settings().flush()) {
+    if (!session.shared().settings().flush()) {
       throw new Refusal("ERR flushing is disabled: start the gateway with --allow-flush");
     } else if (args.size() > from + 1
         || (args.size() > from && !Set.of("sync", "async").contains(args.option(from)))) {
@@ -163,7 +163,7 @@ final class Scans {
               .map(range -> filter.type() == null ? range.scan().keysOnly() : range.scan())
               .map(scan -> left == Long.MAX_VALUE ? scan : scan.limit(left + 1))
               .toList();
-      return ScanReader.read(client, around, scans, this::add)
+      return ScanReader.read(client, shared, scans, this::add)
           .thenApply(
               whole -> {
                 if (bytes > Reply.MAX_BYTES) {

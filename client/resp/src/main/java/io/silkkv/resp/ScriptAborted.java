@@ -8,7 +8,7 @@ import io.silkkv.router.LoggedKeys;
  */
 final class ScriptAborted extends RuntimeException {
   private static final long serialVersionUID = 1;
-  private static final String SEE_MANUAL = "see docs/redis-scripts.md";
+  private static final String SEE_MANUAL = "see docs/develop/redis-scripts.md";
 
   /** The message as a log may show it. */
   final String logged;

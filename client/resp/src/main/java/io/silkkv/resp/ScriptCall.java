@@ -72,7 +72,7 @@ final class ScriptCall {
     declared.addAll(keys);
     ScriptWorker worker = Scripts.worker();
     worker.checkRound();
-    Scripts scripts = session.around().scripts();
+    Scripts scripts = session.shared().scripts();
     try {
       LuaPipe.Message result =
           worker.run(script, keys, arguments, resp3, args -> answer(draft, args));
@@ -95,7 +95,7 @@ final class ScriptCall {
 
   private void checkOwnLimit(Script script, String syntaxError) {
     if (syntaxError.endsWith(TOO_MANY_PARAMETERS)) {
-      session.around().scripts().warnOnce(script, syntaxError);
+      session.shared().scripts().warnOnce(script, syntaxError);
       throw Refusal.ownLimit(syntaxError);
     }
   }
@@ -120,7 +120,7 @@ final class ScriptCall {
   private Reply execute(Draft draft, Args args) {
     RedisCommand command = CommandTable.find(args);
     if (command == null) {
-      throw session.around().onLoop(() -> unsupported(args));
+      throw session.shared().onLoop(() -> unsupported(args));
     } else if (!command.accepts(args)) {
       throw new Refusal("ERR Wrong number of args calling Redis command from script");
     } else if (command.action() instanceof RedisCommand.OnKeys data) {
@@ -138,7 +138,7 @@ final class ScriptCall {
   }
 
   private Refusal unsupported(Args args) {
-    session.around().metrics().unsupported(args);
+    session.shared().metrics().unsupported(args);
     return abort(ScriptAborted.unknownCommand(shownName(args)));
   }
 

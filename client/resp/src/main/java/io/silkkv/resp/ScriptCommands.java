@@ -59,14 +59,14 @@ final class ScriptCommands {
     Script script = Script.of(args.get(2));
     ScriptStore store = ScriptStore.of(session);
     return session
-        .around()
+        .shared()
         .scripts()
-        .play(session, 0, () -> Scripts.worker().compile(script).value())
+        .execute(session, 0, () -> Scripts.worker().compile(script).value())
         .thenCompose(
             compiled ->
                 compiled.isError()
                     ? CompletableFuture.completedFuture(compiled)
-                    : store.add(script).thenApplyAsync(Reply::bulk, session.around().loop()));
+                    : store.add(script).thenApplyAsync(Reply::bulk, session.shared().loop()));
   }
 
   private static CompletableFuture<Reply> exists(Session session, Args args) {
@@ -83,7 +83,7 @@ final class ScriptCommands {
               .thenCompose(earlier -> store.find(sha))
               .thenAccept(script -> replies.add(Reply.of(script.isPresent())));
     }
-    return asked.thenApplyAsync(all -> Reply.array(replies), session.around().loop());
+    return asked.thenApplyAsync(all -> Reply.array(replies), session.shared().loop());
   }
 
   private static CompletableFuture<Reply> flush(Session session, Args args) {

@@ -31,11 +31,11 @@ record ScriptStore(ScriptCache cache, AsyncKvClient client, @Nullable String pre
   private static final Pattern SHA = Pattern.compile("[0-9a-f]{40}");
 
   static ScriptStore of(Session session) {
-    Surroundings around = session.around();
+    GatewayContext shared = session.shared();
     return new ScriptStore(
-        around.scripts().cache(),
+        shared.scripts().cache(),
         session.keyspace().client(),
-        around.settings().databases().internal("script/"));
+        shared.settings().databases().internal("script/"));
   }
 
   /** Gives up soon, because a script thread waits for it. May complete on any thread. */

@@ -91,7 +91,7 @@ final class Scripts implements AutoCloseable {
    *
    * @param bytes of the values that the round holds while it waits
    */
-  <T> CompletableFuture<T> play(Object connection, long bytes, Supplier<T> round) {
+  <T> CompletableFuture<T> execute(Object connection, long bytes, Supplier<T> round) {
     if (heldBytes > MAX_HELD_BYTES) {
       return CompletableFuture.failedFuture(
           new Refusal(
@@ -126,7 +126,7 @@ final class Scripts implements AutoCloseable {
       return round.get();
     } catch (ScriptAborted aborted) {
       throw new Refusal(String.valueOf(aborted.getMessage()));
-    } catch (Effort.Spent tooLong) {
+    } catch (WorkBudget.Spent tooLong) {
       throw Refusal.tooMuchWork();
     } finally {
       CURRENT.remove();

@@ -17,7 +17,7 @@ final class ServerCommands {
 
   static final List<RedisCommand> ALL =
       List.of(
-          local("time", 1, (session, args) -> time(session.around().clock().instant())),
+          local("time", 1, (session, args) -> time(session.shared().clock().instant())),
           local("info", -1, (session, args) -> Info.of(session).reply(args)),
           local("config|get", -3, ServerCommands::config),
           local("command", -1, (session, args) -> CommandCatalog.DESCRIBED),
@@ -55,7 +55,7 @@ final class ServerCommands {
                 "save",
                 "",
                 "databases",
-                Integer.toString(session.around().settings().databases().all().size()),
+                Integer.toString(session.shared().settings().databases().all().size()),
                 "maxmemory",
                 "0",
                 "maxmemory-policy",
@@ -65,7 +65,7 @@ final class ServerCommands {
                 "timeout",
                 "0",
                 "maxclients",
-                Integer.toString(session.around().settings().maxConnections()),
+                Integer.toString(session.shared().settings().maxConnections()),
                 "proto-max-bulk-len",
                 Integer.toString(RequestParser.MAX_WORD_BYTES)));
     List<Glob> patterns = asked(args, 2).stream().map(Glob::new).toList();

@@ -25,7 +25,7 @@ final class Session {
   /** The connection ends behind the replies so far. */
   boolean over;
 
-  private final Surroundings around;
+  private final GatewayContext shared;
   private final Logins logins;
   private Logins.@Nullable Entry login;
   private @Nullable QueuedTransaction transaction;
@@ -44,15 +44,15 @@ final class Session {
   /** Of transactions under way. */
   private long committingBytes;
 
-  Session(long id, Logins logins, Surroundings around) {
+  Session(long id, Logins logins, GatewayContext shared) {
     this.id = id;
     this.logins = logins;
-    this.around = around;
-    this.database = around.settings().databases().first();
+    this.shared = shared;
+    this.database = shared.settings().databases().first();
   }
 
-  Surroundings around() {
-    return around;
+  GatewayContext shared() {
+    return shared;
   }
 
   boolean isAdmitted() {
@@ -78,7 +78,7 @@ final class Session {
 
   /** Whether the command must wait for the earlier replies, and the later commands for its own. */
   boolean runsAlone(@Nullable RedisCommand command) {
-    return around.settings().serial()
+    return shared.settings().serial()
         || (command != null
             && (command.action() instanceof RedisCommand.Alone
                 || command.name().equals("reset")
@@ -92,7 +92,7 @@ final class Session {
     try {
       if (command == null) {
         if (isAdmitted()) {
-          around.metrics().unsupported(args);
+          shared.metrics().unsupported(args);
         }
         throw CommandTable.unknown(args);
       } else if (!command.accepts(args)) {
@@ -119,7 +119,7 @@ final class Session {
   }
 
   private @Nullable Database select(Args args) {
-    return args.size() == 2 ? around.settings().databases().named(args.get(1)) : null;
+    return args.size() == 2 ? shared.settings().databases().named(args.get(1)) : null;
   }
 
   /** The reply to a command that is neither run nor queued. */
@@ -287,7 +287,7 @@ final class Session {
   void reset() {
     discard();
     logOut();
-    database = around.settings().databases().first();
+    database = shared.settings().databases().first();
     resp3 = false;
     name = null;
   }

@@ -15,23 +15,23 @@ final class SocketLoops extends MultiThreadIoEventLoopGroup {
   /** A few connections stay on the event loop: two hand-offs would only add to their latency. */
   static final int DIRECT_CONNECTIONS = 8;
 
-  private final Surroundings around;
+  private final GatewayContext shared;
 
-  private SocketLoops(Surroundings around, int threads) {
+  private SocketLoops(GatewayContext shared, int threads) {
     super(threads, new DefaultThreadFactory("silkkv-resp-socket"), NioIoHandler.newFactory());
-    this.around = around;
+    this.shared = shared;
   }
 
   /** Where accepted sockets go. Without threads, that is the event loop itself. */
-  static EventLoopGroup beside(Surroundings around, int threads) {
-    return threads == 0 ? around.loop() : new SocketLoops(around, threads);
+  static EventLoopGroup beside(GatewayContext shared, int threads) {
+    return threads == 0 ? shared.loop() : new SocketLoops(shared, threads);
   }
 
   /** Called on the event loop, which accepts the connections. */
   @Override
   public ChannelFuture register(Channel channel) {
-    return around.metrics().connections() < DIRECT_CONNECTIONS
-        ? around.loop().register(channel)
+    return shared.metrics().connections() < DIRECT_CONNECTIONS
+        ? shared.loop().register(channel)
         : super.register(channel);
   }
 }

@@ -32,7 +32,7 @@ final class StoredValue {
   }
 
   /** A value that its draft may change. It copies nothing until then. */
-  Value decode(Effort effort) {
+  Value decode(WorkBudget effort) {
     return switch (letter()) {
       case PLAIN -> new StringValue(new AsciiString(bytes, false));
       case 's' ->
@@ -42,7 +42,7 @@ final class StoredValue {
     };
   }
 
-  private Fields fields(Effort effort) {
+  private Fields fields(WorkBudget effort) {
     Fields known = fields;
     if (known == null) {
       known = Fields.of(bytes, effort);

@@ -21,7 +21,7 @@ final class StringValue implements Value {
   }
 
   /** Overwrites from an offset on, after filling a gap with zeros. A refusal changes nothing. */
-  void write(long offset, String part, Effort effort) {
+  void write(long offset, String part, WorkBudget effort) {
     checkLength(offset, false);
     int start = (int) offset;
     int length = Math.max(chars.length(), start + part.length());

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The large values that were read last. A key never has one version twice, so a copy is right
- * whenever the cluster still names its version, which {@link Reads} asks each time.
+ * whenever the cluster still names its version, which {@link RoundReader} asks each time.
  *
  * <p>A value is kept only once two reads have found the same version. So one that is read once
  * takes no memory, and one that keeps changing costs no useless version checks. Confined to the

@@ -25,7 +25,7 @@ class CommandCostTest {
           "long-field", found(hash(1, "a".repeat(100_000), "v")));
 
   private static byte[] hash(int size, String field, String value) {
-    var hash = new HashValue(Fields.NONE, new Effort(0));
+    var hash = new HashValue(Fields.NONE, new WorkBudget(0));
     for (int i = 0; i < size; i++) {
       hash.put(field + i, value);
     }
@@ -34,12 +34,12 @@ class CommandCostTest {
 
   private static Optional<FoundKey> found(byte[] bytes) {
     var stored = new StoredValue(bytes);
-    Value unused = stored.decode(new Effort(Long.MAX_VALUE));
+    Value unused = stored.decode(new WorkBudget(Long.MAX_VALUE));
     return Optional.of(new FoundKey(stored, 1, Draft.NO_TTL, true));
   }
 
   private static Draft draft(long steps) {
-    return new Draft(READ, 0, new Databases("").first(), new Effort(steps));
+    return new Draft(READ, 0, new Databases("").first(), new WorkBudget(steps));
   }
 
   /** Runs commands that semicolons part, and returns the last reply. */
@@ -72,7 +72,7 @@ class CommandCostTest {
         "hincrby long-value f0 1; hincrbyfloat long-value f0 1"
       })
   void aShortCommandDoesNotCopyItsLargeValueEachTime(String commands) {
-    Draft draft = draft(Lanes.MIDDLE_STEPS);
+    Draft draft = draft(ExecutionTiers.MIDDLE_STEPS);
     run(draft, commands);
 
     long before = allocated();
@@ -98,12 +98,12 @@ class CommandCostTest {
             "setrange a 2000000 x; setrange b 2000000 x; setrange c 2000000 x",
             "incrbyfloat f 1e-4900",
             "incrbyfloat f 0x1p-16000")) {
-      assertThatThrownBy(() -> run(draft(Lanes.LOOP_STEPS), commands), "%s", commands)
-          .isInstanceOf(Effort.Spent.class);
+      assertThatThrownBy(() -> run(draft(ExecutionTiers.LOOP_STEPS), commands), "%s", commands)
+          .isInstanceOf(WorkBudget.Spent.class);
     }
     var unindexed = new StoredValue(hash(60_000, "f", ""));
-    assertThatThrownBy(() -> unindexed.decode(new Effort(Lanes.LOOP_STEPS)))
-        .isInstanceOf(Effort.Spent.class);
+    assertThatThrownBy(() -> unindexed.decode(new WorkBudget(ExecutionTiers.LOOP_STEPS)))
+        .isInstanceOf(WorkBudget.Spent.class);
   }
 
   @ParameterizedTest
@@ -111,13 +111,13 @@ class CommandCostTest {
   void aReplyEndsAsItPassesItsLimit(String command) {
     String again = command.substring(command.lastIndexOf(' '));
 
-    assertThat(run(draft(Lanes.MAX_STEPS), command + again.repeat(40)).size())
+    assertThat(run(draft(ExecutionTiers.MAX_STEPS), command + again.repeat(40)).size())
         .isBetween(Reply.MAX_BYTES + 1, Reply.MAX_BYTES + Value.MAX_BYTES);
   }
 
   @Test
   void changesInPlaceReachNeitherEarlierRepliesNorOtherDrafts() {
-    Draft draft = draft(Lanes.MAX_STEPS);
+    Draft draft = draft(ExecutionTiers.MAX_STEPS);
     Reply earlier = run(draft, "setrange string 0 a; getrange string 0 2");
 
     assertThat(run(draft, "setrange string 1 b; getrange string 0 2")).isEqualTo(Reply.bulk("ab1"));
@@ -127,7 +127,7 @@ class CommandCostTest {
 
   @Test
   void aChangeThatLeavesNoSpaceForTheHeaderIsRefusedWhole() {
-    Draft draft = draft(Lanes.MAX_STEPS);
+    Draft draft = draft(ExecutionTiers.MAX_STEPS);
     run(draft, "setrange full " + (Value.MAX_BYTES - 1) + " x");
 
     assertThat(run(draft, "setrange full 0 \377RESP").isError()).isTrue();

@@ -37,9 +37,9 @@ class ConnectionTest {
     var settings =
         new GatewaySettings(
             new Databases(""), Login.REQUIRED, false, false, false, 1, BUFFER_BYTES);
-    var around =
-        new Surroundings(settings, channel.eventLoop(), Clock.systemUTC(), new RespMetrics(meters));
-    var session = new Session(1, new Logins(KvClient::builder, around), around);
+    var shared =
+        new GatewayContext(settings, channel.eventLoop(), Clock.systemUTC(), new RespMetrics(meters));
+    var session = new Session(1, new Logins(KvClient::builder, shared), shared);
     var socket =
         new ChannelOutboundHandlerAdapter() {
           @Override
@@ -53,7 +53,7 @@ class ConnectionTest {
         .addLast(
             socket,
             Connection.stallTimer(),
-            new Connection(channel, session, new Connections(around)))
+            new Connection(channel, session, new Connections(shared)))
         .fireChannelActive();
   }
 

@@ -21,7 +21,7 @@ class HashValueTest {
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
-  private final Effort effort = new Effort(Long.MAX_VALUE);
+  private final WorkBudget effort = new WorkBudget(Long.MAX_VALUE);
 
   private HashValue decode(byte[] stored) {
     return (HashValue) new StoredValue(stored).decode(effort);

@@ -49,8 +49,8 @@ class TimeSliceTest {
                 }
               })
           .build();
-  private final Surroundings around =
-      new Surroundings(
+  private final GatewayContext shared =
+      new GatewayContext(
           new GatewaySettings(new Databases(""), Login.OFF, false, false, false, 1, 64 << 20),
           channel.eventLoop(),
           Clock.systemUTC(),
@@ -58,7 +58,7 @@ class TimeSliceTest {
 
   /** No command here calls the cluster. */
   private final Logins logins =
-      new Logins(() -> KvClient.builder().endpoint("127.0.0.1:1"), around);
+      new Logins(() -> KvClient.builder().endpoint("127.0.0.1:1"), shared);
 
   @AfterEach
   void close() {
@@ -94,7 +94,7 @@ class TimeSliceTest {
         .pipeline()
         .addLast(
             socket,
-            new Connection(channel, new Session(1, logins, around), new Connections(around)))
+            new Connection(channel, new Session(1, logins, shared), new Connections(shared)))
         .fireChannelActive();
     channel.writeInbound(Unpooled.copiedBuffer(commands, StandardCharsets.US_ASCII));
     assertThat(replies.contentEquals(received)).isTrue();
@@ -119,7 +119,7 @@ class TimeSliceTest {
   @Test
   void aScanPausesAlthoughMoreEntriesAreThere() {
     var demand = new AtomicLong();
-    var reader = new ScanReader(around, entry -> true);
+    var reader = new ScanReader(shared, entry -> true);
     reader.onSubscribe(
         new Flow.Subscription() {
           @Override

@@ -71,8 +71,8 @@ final class Wiring implements AutoCloseable {
     return socket.getLocalPort();
   }
 
-  private static TcpProxy.Door listener(InetAddress host, Route way) {
-    return new TcpProxy.Door(
+  private static TcpProxy.Listener listener(InetAddress host, Route way) {
+    return new TcpProxy.Listener(
         way.to(), new InetSocketAddress(host, 0), new InetSocketAddress(host, way.port()));
   }
 

@@ -2,7 +2,7 @@ package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +23,7 @@ record CompactionContext(
     Set<Long> noSpace,
     TableFlags flags,
     Thresholds thresholds,
-    TableRoom.Available diskSpace,
+    DiskSpace.Available diskSpace,
     LiveSequences live,
     long nowSeconds) {
 
@@ -69,7 +69,7 @@ record CompactionContext(
    */
   record Thresholds(Load load, double runRatio, double blobRatio, boolean isBehind, double credit) {
     /** How many times their usual limits runs may hold. Only those of a growing tree outgrow it. */
-    int patience() {
+    int limitFactor() {
       return runRatio > 1 ? SpaceBudget.GROWING_FACTOR : 1;
     }
   }
@@ -77,7 +77,7 @@ record CompactionContext(
   /** A tree at rest on an empty disk, without credit. */
   static CompactionContext of(Levels levels, double runRatio) {
     Thresholds thresholds = new Thresholds(Load.LOW, runRatio, Double.POSITIVE_INFINITY, false, 0);
-    TableRoom.Available diskSpace = TableRoom.Available.AMPLE;
+    DiskSpace.Available diskSpace = DiskSpace.Available.AMPLE;
     return new CompactionContext(
         levels, List.of(), Set.of(), TableFlags.NONE, thresholds, diskSpace, LiveSequences.NONE, 0);
   }
@@ -116,7 +116,7 @@ record CompactionContext(
   int stayingRuns() {
     Set<Long> leaving = new HashSet<>(flags.begun());
     running.stream()
-        .filter(Candidate::goesDown)
+        .filter(Candidate::leavesLevelZero)
         .forEach(job -> leaving.addAll(job.job().numbers()));
     return (int) levels.tables(0).stream().filter(run -> !leaving.contains(run.number())).count();
   }

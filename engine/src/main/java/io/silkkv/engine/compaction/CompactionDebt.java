@@ -1,8 +1,8 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.LiveBlobFiles;
 import io.silkkv.engine.version.TableMetadata;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -56,7 +56,7 @@ public final class CompactionDebt {
         debt += carried * (1 + levels.bytes(level + 1) / size);
       }
     }
-    return (long) debt + BlobJobs.debtBytes(levels);
+    return (long) debt + BlobGcJobs.debtBytes(levels);
   }
 
   /** Bytes that should be compacted when the engine is quiet: they may all be on the disk twice. */
@@ -68,7 +68,7 @@ public final class CompactionDebt {
     }
     long upper = IntStream.range(0, deepest).mapToLong(levels::dataBytes).sum();
     long tolerated =
-        levels.dataBytes(deepest) / QUIET_ONE_IN - BlobCensus.of(levels).garbageBytes();
+        levels.dataBytes(deepest) / QUIET_ONE_IN - LiveBlobFiles.of(levels).garbageBytes();
     return Math.max(0, upper - Math.max(0, tolerated));
   }
 

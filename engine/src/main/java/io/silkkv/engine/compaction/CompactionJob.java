@@ -22,7 +22,7 @@ import io.silkkv.engine.version.Tier;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.engine.version.VersionSet;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +52,7 @@ final class CompactionJob {
    * @param why class of its reads and writes
    */
   record Place(
-      TableStore store, VersionSet versions, IoClass why, TableRoom.Reservation diskSpace) {}
+      TableStore store, VersionSet versions, IoClass why, DiskSpace.Reservation diskSpace) {}
 
   private final Place place;
   private final Map<Long, TableFile> tables = new HashMap<>();

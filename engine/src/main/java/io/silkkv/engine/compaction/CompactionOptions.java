@@ -30,12 +30,12 @@ public interface CompactionOptions {
   /** The number of tables at which that merge is urgent, and does not wait for credit. */
   default int urgentL0Runs() {
     return isTiered()
-        ? Math.max(maxL0Runs(), Math.min(maxL0Runs() * 3 / 2, l0BrakeWrites() / 2))
+        ? Math.max(maxL0Runs(), Math.min(maxL0Runs() * 3 / 2, l0SlowdownWrites() / 2))
         : maxL0Runs();
   }
 
   /** The number of tables from which writes are slowed. */
-  default int l0BrakeWrites() {
+  default int l0SlowdownWrites() {
     return 2 * get(EngineOption.L0_STOP_WRITES) / 3;
   }
 

@@ -2,7 +2,7 @@ package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.compaction.Compaction.Reason;
 import io.silkkv.engine.compaction.CompactionContext.Load;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
@@ -42,7 +42,7 @@ final class CompactionPolicy {
   private final CompactionContext below;
 
   private final DeepJobs deep;
-  private final BlobJobs blobs;
+  private final BlobGcJobs blobs;
   private final SmallFiles small;
 
   /** The job that compacts level 0 into a lower level; one that can start, if there is any. */
@@ -55,7 +55,7 @@ final class CompactionPolicy {
    * @param stayingRuns see {@link CompactionContext#stayingRuns}
    */
   private CompactionPolicy(CompactionContext now, CompactionOptions options, int stayingRuns) {
-    this.throttled = stayingRuns >= options.l0BrakeWrites();
+    this.throttled = stayingRuns >= options.l0SlowdownWrites();
     this.now = now;
     this.levels = now.levels();
     this.options = options;
@@ -64,7 +64,7 @@ final class CompactionPolicy {
     this.gain = new CostModel(now, options);
     this.below = now.avoidingNoSpace();
     this.deep = new DeepJobs(below, options);
-    this.blobs = new BlobJobs(below, options);
+    this.blobs = new BlobGcJobs(below, options);
     this.small = new SmallFiles(below, options);
     this.levelZeroJob = bestLevelZeroJob();
   }
@@ -105,20 +105,20 @@ final class CompactionPolicy {
     Optional<Compaction> merge =
         urgentMerge(withDeep.now)
             .or(() -> now.is(Load.IDLE_PERIOD) ? withDeep.optionalMerge() : Optional.empty());
-    boolean goesDown =
+    boolean leavesLevelZero =
         levelZeroJob != null && levelZeroJob.isUrgent() && now.allows(levelZeroJob.job());
     // A long merge may have to wait for a thread, so runs are merged meanwhile.
-    if (!goesDown || !isLeaving()) {
-      merge.ifPresent(job -> jobs.add(new Candidate(job, Lane.L0, 1)));
+    if (!leavesLevelZero || !isLeaving()) {
+      merge.ifPresent(job -> jobs.add(new Candidate(job, JobPool.L0, 1)));
     }
-    if (levelZeroJob != null && goesDown) {
+    if (levelZeroJob != null && leavesLevelZero) {
       jobs.addAll(withBaseLevelJob(levelZeroJob));
     }
     Stream.of(deep.covered(), awaitedBelowLevelZero(), blobs.urgent())
         .flatMap(Optional::stream)
-        .forEach(job -> jobs.add(new Candidate(job, Lane.L0, 1)));
+        .forEach(job -> jobs.add(new Candidate(job, JobPool.L0, 1)));
     if (levelZeroJob == null && now.thresholds().isBehind()) {
-      blobs.deep().ifPresent(job -> jobs.add(new Candidate(job, Lane.BACKLOG, 1)));
+      blobs.deep().ifPresent(job -> jobs.add(new Candidate(job, JobPool.BACKLOG, 1)));
     }
     return jobs;
   }
@@ -143,7 +143,7 @@ final class CompactionPolicy {
   }
 
   private void add(List<Candidate> jobs, Optional<Compaction> job, double worth) {
-    job.map(small::widen).ifPresent(due -> jobs.add(new Candidate(due, Lane.DEEP, worth)));
+    job.map(small::widen).ifPresent(due -> jobs.add(new Candidate(due, JobPool.DEEP, worth)));
   }
 
   /** The oldest runs that are urgent, or else the oldest that are due. */
@@ -159,7 +159,7 @@ final class CompactionPolicy {
     return due.stream()
         .filter(next -> now.allows(next.job()))
         .min(Comparator.comparing(next -> !next.isUrgent()))
-        .map(next -> new Candidate(small.widen(next.job()), next.lane(), next.worth()))
+        .map(next -> new Candidate(small.widen(next.job()), next.pool(), next.worth()))
         .or(() -> due.stream().filter(next -> next.job().reason() == Reason.SIZE).findFirst())
         .orElse(null);
   }
@@ -169,16 +169,16 @@ final class CompactionPolicy {
     TableMetadata seed = group.seed();
     boolean awaited = now.flags().awaited().contains(seed.number());
     boolean garbage = awaited || gain.paysForGarbage(0, seed);
-    Compaction job = BlobJobs.alongWith(zero.levelZeroJob(group, Reason.SIZE), now);
+    Compaction job = BlobGcJobs.alongWith(zero.levelZeroJob(group, Reason.SIZE), now);
     double worth = Math.max(zero.isBegun(seed) ? 1 : 0, worthForSize(job));
     if (worth >= 1 && (garbage || zero.isBegun(seed) || throttled || !blobs.freeMoreThan(job))) {
       boolean frees = garbage || job.inputs().stream().anyMatch(run -> gain.paysForGarbage(0, run));
       return new Candidate(
-          frees ? job.because(Reason.TOMBSTONES) : job, awaited ? Lane.L0 : poolOf(job), worth);
+          frees ? job.because(Reason.TOMBSTONES) : job, awaited ? JobPool.L0 : poolOf(job), worth);
     }
     if (garbage || isOld(seed)) {
       Compaction step = zero.toBase(group.runs(), garbage ? Reason.TOMBSTONES : Reason.AGE);
-      return new Candidate(step, awaited ? Lane.L0 : poolOf(step), 1);
+      return new Candidate(step, awaited ? JobPool.L0 : poolOf(step), 1);
     }
     return isCompactedWhenQuiet(0) && gain.isAffordable(job)
         ? new Candidate(job.because(Reason.SPACE), poolOf(job), 1)
@@ -193,7 +193,7 @@ final class CompactionPolicy {
     }
     boolean large =
         idle.size() > 1
-            && Levels.bytes(idle) / now.thresholds().patience()
+            && Levels.bytes(idle) / now.thresholds().limitFactor()
                 >= options.get(EngineOption.LEVEL_BASE_BYTES);
     boolean many = idle.size() >= options.l0CompactionTrigger();
     if (!(many || large) || now.is(Load.PEAK_WITHOUT_OVERLAP)) {
@@ -210,25 +210,25 @@ final class CompactionPolicy {
    */
   private boolean isBeyondHalf(List<TableMetadata> runs) {
     long data = Levels.rawBytes(levels.tables(Levels.LAST));
-    return 2 * Levels.rawBytes(runs) > data * now.thresholds().patience();
+    return 2 * Levels.rawBytes(runs) > data * now.thresholds().limitFactor();
   }
 
   /**
    * In a leveled tree, only this job bounds level 0. In a tiered one it can wait, unless it is as
    * short as a merge of runs, or space runs out.
    */
-  private Lane poolOf(Compaction job) {
+  private JobPool poolOf(Compaction job) {
     if (!options.isTiered()
         || job.rewritten().isEmpty()
         || job.bytes() <= options.get(EngineOption.TARGET_FILE_BYTES)) {
-      return Lane.L0;
+      return JobPool.L0;
     }
     boolean runsOut =
         backlog() > 1
             || throttled
             || now.thresholds().isBehind()
             || job.bytes() > now.diskSpace().bytes();
-    return runsOut ? Lane.BACKLOG : Lane.DEEP;
+    return runsOut ? JobPool.BACKLOG : JobPool.DEEP;
   }
 
   /** The size of level 0, in sizes of what it is merged with. A small tree tolerates more. */
@@ -240,7 +240,7 @@ final class CompactionPolicy {
             : options.get(EngineOption.TARGET_FILE_BYTES);
     return (double) Levels.uncompressedBytes(levels.tables(0))
         / Math.max(under, min)
-        / now.thresholds().patience();
+        / now.thresholds().limitFactor();
   }
 
   /** An oversized base level is compacted alternately with level 0, or before it. */
@@ -257,7 +257,7 @@ final class CompactionPolicy {
       return List.of(own);
     }
     Compaction job = baseJob.get().isFree() ? baseJob.get() : baseJob.get().because(Reason.BASE);
-    Candidate first = new Candidate(job, own.lane(), 1);
+    Candidate first = new Candidate(job, own.pool(), 1);
     return job.isFree() || over > SHRINK_BASE_FIRST_AT ? List.of(first) : List.of(own, first);
   }
 
@@ -267,7 +267,7 @@ final class CompactionPolicy {
       return Optional.empty();
     }
     List<Candidate> kept =
-        withDeep.running().stream().filter(job -> job.isUrgent() || job.goesDown()).toList();
+        withDeep.running().stream().filter(job -> job.isUrgent() || job.leavesLevelZero()).toList();
     LevelZeroJobs runs = new LevelZeroJobs(now.with(kept, now.noSpace()), options);
     int max = options.urgentL0Runs();
     boolean leaving = isLeaving();
@@ -282,7 +282,7 @@ final class CompactionPolicy {
    * the same threads.
    */
   private boolean isLeaving() {
-    return levelZeroJob != null && levelZeroJob.lane() == Lane.L0;
+    return levelZeroJob != null && levelZeroJob.pool() == JobPool.L0;
   }
 
   /** A merge for the sake of reads. A quiet engine has the bandwidth for more of them. */

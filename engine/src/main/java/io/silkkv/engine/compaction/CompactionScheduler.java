@@ -6,7 +6,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.DamagedTables;
 import io.silkkv.engine.version.Levels;
@@ -16,7 +16,7 @@ import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionSet;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the compactions of one engine. It describes the {@link CompactionContext} to its {@link
- * Agenda}, starts a bounded number of jobs in each thread pool, and cancels deep jobs that conflict
+ * CompactionPicker}, starts a bounded number of jobs in each thread pool, and cancels deep jobs that conflict
  * with urgent ones.
  *
  * <p>Thread-safe. Under its lock it asks for the open views and inspects jobs; no file is touched.
@@ -54,9 +54,9 @@ public final class CompactionScheduler {
   private final Object lock = new Object();
 
   /** Guarded by the lock, but for the methods that say otherwise. */
-  private final Agenda agenda;
+  private final CompactionPicker picker;
 
-  private final Arrears arrears;
+  private final CompactionBacklog arrears;
 
   /** What the share said at the last tick, to which this is confined. */
   private boolean wasBehind;
@@ -96,7 +96,7 @@ public final class CompactionScheduler {
       Consumer<Throwable> failed,
       BooleanSupplier purge,
       EngineIo io,
-      TableRoom diskSpace) {}
+      DiskSpace diskSpace) {}
 
   /**
    * @param damaged tables to leave alone, and where those go that turn out to be
@@ -117,16 +117,16 @@ public final class CompactionScheduler {
     this.clocks = clocks;
     this.callbacks = callbacks;
     this.credit = new CompactionCredit(levels(), clocks.uptimeSeconds());
-    this.agenda = new Agenda(callbacks.diskSpace());
-    this.arrears = new Arrears(agenda, share);
+    this.picker = new CompactionPicker(callbacks.diskSpace());
+    this.arrears = new CompactionBacklog(picker, share);
     IntStream.range(0, Levels.COUNT).forEach(level -> written.set(level, Written.NONE));
-    for (Lane lane : List.of(Lane.L0, Lane.BACKLOG)) {
+    for (JobPool pool : List.of(JobPool.L0, JobPool.BACKLOG)) {
       for (int i = 0; i < options.get().get(EngineOption.MAX_L0_JOBS); i++) {
-        slots.add(jobs.slot(lane, () -> runNext(lane), this::urgency));
+        slots.add(jobs.slot(pool, () -> runNext(pool), this::urgency));
       }
     }
     for (int i = 0; i < options.get().get(EngineOption.MAX_DEEP_JOBS); i++) {
-      slots.add(jobs.slot(Lane.DEEP, () -> runNext(Lane.DEEP)));
+      slots.add(jobs.slot(JobPool.DEEP, () -> runNext(JobPool.DEEP)));
     }
   }
 
@@ -148,7 +148,7 @@ public final class CompactionScheduler {
 
   /** Schedules a pick, if a job waits for disk space. */
   public void requestIfWaitingForSpace() {
-    if (agenda.waitsForRoom()) {
+    if (picker.waitsForSpace()) {
       request();
     }
   }
@@ -161,7 +161,7 @@ public final class CompactionScheduler {
   public void flushed(long total) {
     credit.flushed(total, levels(), clocks.uptimeSeconds());
     synchronized (lock) {
-      agenda.noteFlush();
+      picker.noteFlush();
     }
     request();
   }
@@ -246,12 +246,12 @@ public final class CompactionScheduler {
    * disk is known to stop it. Takes no lock.
    */
   public boolean isPurging() {
-    return callbacks.purge().getAsBoolean() && !isCalm() && !callbacks.stopped().getAsBoolean();
+    return callbacks.purge().getAsBoolean() && !hasNoUrgentJob() && !callbacks.stopped().getAsBoolean();
   }
 
   /** Whether no urgent job is due or under way, so level 0 needs no bandwidth. Takes no lock. */
-  private boolean isCalm() {
-    return agenda.isCalm();
+  private boolean hasNoUrgentJob() {
+    return picker.hasNoUrgentJob();
   }
 
   /** The tables of level 0 that count against its limit. Takes no lock. */
@@ -274,12 +274,12 @@ public final class CompactionScheduler {
    *
    * @param memtables takes no lock
    */
-  public WriteRates.Account account(WriteRates rates, Supplier<WriteRates.Memtables> memtables) {
+  public WriteController.Account account(WriteController rates, Supplier<WriteController.Memtables> memtables) {
     return rates.account(
         () -> {
           CompactionOptions use = options.get();
-          return new WriteRates.Load(
-              memtables.get(), arrears.look(levels(), use, damaged.count() > 0), use);
+          return new WriteController.Load(
+              memtables.get(), arrears.sample(levels(), use, damaged.count() > 0), use);
         },
         share);
   }
@@ -305,15 +305,15 @@ public final class CompactionScheduler {
   public void close() {
     slots.forEach(BackgroundJobs.Slot::close);
     synchronized (lock) {
-      agenda.releaseReservation();
+      picker.releaseReservation();
     }
     endTrim();
   }
 
-  private void runNext(Lane lane) {
+  private void runNext(JobPool pool) {
     RunningJob work = null;
     try {
-      work = callbacks.stopped().getAsBoolean() ? null : pick(lane);
+      work = callbacks.stopped().getAsBoolean() ? null : pick(pool);
     } catch (RuntimeException | Error e) {
       callbacks.failed().accept(e);
     }
@@ -321,21 +321,21 @@ public final class CompactionScheduler {
       request();
     }
     if (work != null
-        && work.merge(() -> Arrears.urgencyOfJob(lane, urgency()), clocks.nanoTime())) {
+        && work.merge(() -> CompactionBacklog.urgencyOfJob(pool, urgency()), clocks.nanoTime())) {
       end(work);
     }
   }
 
   /** The job on which a thread of a pool should work now. */
-  private @Nullable RunningJob pick(Lane lane) {
-    TableRoom.Available diskSpace = callbacks.diskSpace().available();
+  private @Nullable RunningJob pick(JobPool pool) {
+    DiskSpace.Available diskSpace = callbacks.diskSpace().available();
     synchronized (lock) {
       for (RunningJob work : running) {
-        if (work.start().candidate().lane() == lane && work.join()) {
+        if (work.start().candidate().pool() == pool && work.join()) {
           return work;
         }
       }
-      if (lane == Lane.DEEP && isTrimming() && !agenda.waitsForRoom()) {
+      if (pool == JobPool.DEEP && isTrimming() && !picker.waitsForSpace()) {
         return null;
       }
       // Under the lock: a version from before another job's end would name tables that are gone.
@@ -345,7 +345,7 @@ public final class CompactionScheduler {
         CompactionContext now = context(version, diskSpace, use);
         PartialCompaction.Sizes sizes =
             (at, it, end) -> PartialCompaction.bytesBefore(version.table(at, it.number()), end);
-        Agenda.Step step = agenda.next(lane, now, use, sizes);
+        CompactionPicker.Step step = picker.next(pool, now, use, sizes);
         if (step.conflicts().isEmpty()) {
           return step.start() == null ? null : start(step.start(), version, now.live());
         }
@@ -363,7 +363,7 @@ public final class CompactionScheduler {
   }
 
   @GuardedBy("lock")
-  private RunningJob start(Agenda.Start start, Version version, LiveSequences live) {
+  private RunningJob start(CompactionPicker.Start start, Version version, LiveSequences live) {
     IoClass why = start.candidate().isUrgent() ? IoClass.L0 : IoClass.DEEP;
     var place = new CompactionJob.Place(store, versions, why, start.reservation());
     CompactionJob job = new CompactionJob(place, version, start.partial(), options.get(), live);
@@ -389,7 +389,7 @@ public final class CompactionScheduler {
         }
       } else if (end == RunningJob.End.NO_SPACE) {
         synchronized (lock) {
-          agenda.noteNoSpace(job, levels(), diskSpace);
+          picker.noteNoSpace(job, levels(), diskSpace);
         }
       }
     } catch (RuntimeException | Error e) {
@@ -398,7 +398,7 @@ public final class CompactionScheduler {
       synchronized (lock) {
         running.remove(work);
         arrears.ended(work.start().candidate(), end == RunningJob.End.COMMITTED, levels());
-        agenda.finish(work.start());
+        picker.finish(work.start());
       }
       work.release();
     }
@@ -417,17 +417,17 @@ public final class CompactionScheduler {
     if (levels().equals(Levels.EMPTY)) {
       return true;
     }
-    TableRoom.Available diskSpace = callbacks.diskSpace().available();
+    DiskSpace.Available diskSpace = callbacks.diskSpace().available();
     synchronized (lock) {
       CompactionOptions use = options.get();
       return running.isEmpty()
-          && agenda.isAtRest(
+          && picker.isAtRest(
               context(versions.durable().version(), diskSpace, use), use, ignoresDeep);
     }
   }
 
   private CompactionContext context(
-      Version version, TableRoom.Available diskSpace, CompactionOptions use) {
+      Version version, DiskSpace.Available diskSpace, CompactionOptions use) {
     // After the version: whoever opens a view later does not need what its tables may drop.
     LiveSequences live = callbacks.live().get();
     Trim wanted = trim;

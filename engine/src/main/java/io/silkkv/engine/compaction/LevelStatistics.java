@@ -1,8 +1,8 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.EngineStats;
-import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.LiveBlobFiles;
 import io.silkkv.engine.version.TableMetadata;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -15,21 +15,21 @@ public final class LevelStatistics {
   public static List<EngineStats.Level> of(
       Levels levels,
       LevelTargets targets,
-      BlobCensus blobs,
+      LiveBlobFiles blobs,
       IntFunction<EngineStats.Written> written) {
     return IntStream.range(0, Levels.COUNT)
         .mapToObj(level -> of(levels, targets, blobs, level, written.apply(level)))
         .toList();
   }
 
-  public static EngineStats.Blobs of(BlobCensus blobs) {
+  public static EngineStats.Blobs of(LiveBlobFiles blobs) {
     return new EngineStats.Blobs(blobs.files().size(), blobs.fileBytes(), blobs.garbageBytes());
   }
 
   private static EngineStats.Level of(
       Levels levels,
       LevelTargets targets,
-      BlobCensus blobs,
+      LiveBlobFiles blobs,
       int level,
       EngineStats.Written compacted) {
     long bytes = 0;

@@ -120,7 +120,7 @@ final class LevelZeroJobs {
 
   private boolean isMerging(TableMetadata run) {
     return now.running().stream()
-        .anyMatch(other -> !other.goesDown() && other.job().inputs().contains(run));
+        .anyMatch(other -> !other.leavesLevelZero() && other.job().inputs().contains(run));
   }
 
   /**

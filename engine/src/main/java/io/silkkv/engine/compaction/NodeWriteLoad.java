@@ -29,7 +29,7 @@ public final class NodeWriteLoad {
   private double highest;
 
   /** Begins a tick, before any engine reports. */
-  public void beat() {
+  public void tick() {
     rate += (bytes - rate) * FOLLOW;
     highest = Math.max(rate, highest * FADE);
     busyEngines = bytes >= MANY_BYTES ? engines : 0;

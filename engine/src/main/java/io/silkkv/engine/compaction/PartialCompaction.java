@@ -5,7 +5,7 @@ import io.silkkv.engine.compaction.Compaction.Reason;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.TableMetadata;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -36,7 +36,7 @@ record PartialCompaction(Compaction compaction, @Nullable Slice end, long bytes,
    * @param goesOn whether an earlier part has begun it
    */
   static @Nullable PartialCompaction of(
-      Compaction whole, boolean goesOn, Sizes sizes, TableRoom.Available diskSpace) {
+      Compaction whole, boolean goesOn, Sizes sizes, DiskSpace.Available diskSpace) {
     if (whole.isFree() || whole.bytes() <= diskSpace.bytes()) {
       return new PartialCompaction(whole, null, whole.isFree() ? 0 : whole.bytes(), 0);
     }

@@ -38,7 +38,7 @@ final class RunningJob {
   }
 
   private final CompactionJob job;
-  private final Agenda.Start start;
+  private final CompactionPicker.Start start;
   private final CompactionScheduler.Callbacks engine;
 
   /** None when the tables only change their level. */
@@ -58,7 +58,7 @@ final class RunningJob {
   /** The first failure of a part. Written under the lock. */
   private volatile @Nullable Throwable failure;
 
-  RunningJob(CompactionJob job, Agenda.Start start, CompactionScheduler.Callbacks engine) {
+  RunningJob(CompactionJob job, CompactionPicker.Start start, CompactionScheduler.Callbacks engine) {
     this.job = job;
     this.start = start;
     this.engine = engine;
@@ -66,7 +66,7 @@ final class RunningJob {
     this.waiting = new ArrayDeque<>(parts);
   }
 
-  Agenda.Start start() {
+  CompactionPicker.Start start() {
     return start;
   }
 
@@ -123,7 +123,7 @@ final class RunningJob {
     Candidate due = start.candidate();
     return new IoJob.Description(
         job.place().why(),
-        due.goesDown() ? Levels.bytes(due.job().inputs()) / parts.size() : 0,
+        due.leavesLevelZero() ? Levels.bytes(due.job().inputs()) / parts.size() : 0,
         2 * due.job().bytes() / parts.size(),
         due.isUrgent() ? urgency : () -> 0,
         due.isUrgent() ? this::isStopped : new StallCheck(part, nanoTime));

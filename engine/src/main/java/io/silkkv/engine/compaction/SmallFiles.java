@@ -3,8 +3,8 @@ package io.silkkv.engine.compaction;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.compaction.Compaction.Reason;
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.LiveBlobFiles;
 import io.silkkv.engine.version.TableMetadata;
 import java.util.Comparator;
 import java.util.List;
@@ -56,7 +56,7 @@ final class SmallFiles {
   private final Levels levels;
   private final CompactionOptions options;
   private final Set<Long> busy;
-  private final BlobCensus blobFiles;
+  private final LiveBlobFiles blobFiles;
   private final long smallBytes;
 
   SmallFiles(CompactionContext now, CompactionOptions options) {
@@ -64,7 +64,7 @@ final class SmallFiles {
     this.levels = now.levels();
     this.options = options;
     this.busy = now.busy();
-    this.blobFiles = BlobCensus.of(levels);
+    this.blobFiles = LiveBlobFiles.of(levels);
     this.smallBytes = options.get(EngineOption.TARGET_FILE_BYTES) / SMALL_ONE_IN;
   }
 

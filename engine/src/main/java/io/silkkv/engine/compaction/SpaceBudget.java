@@ -2,10 +2,10 @@ package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.LiveBlobFiles;
 import io.silkkv.engine.version.TableMetadata;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class SpaceBudget {
     private volatile boolean underDiskPressure;
     private volatile boolean growing;
 
-    /** Written by {@link WriteRates}. */
+    /** Written by {@link WriteController}. */
     private volatile double fill;
 
     /** Written by the threads of jobs. */
@@ -84,7 +84,7 @@ public final class SpaceBudget {
       return Math.max(EAGER_RATIO, blobs);
     }
 
-    /** The {@linkplain Outflow fill} of the bytes that it or the node has to work off. */
+    /** The {@linkplain DrainRate fill} of the bytes that it or the node has to work off. */
     double fill() {
       return fill;
     }
@@ -99,7 +99,7 @@ public final class SpaceBudget {
     }
 
     /** How many times their usual limits runs may hold. */
-    int patience() {
+    int limitFactor() {
       return growing ? GROWING_FACTOR : 1;
     }
   }
@@ -132,20 +132,20 @@ public final class SpaceBudget {
   private double allowed;
 
   // As of the last tick; for any thread.
-  private volatile double crowding;
-  private volatile double crowdedBytes = 1;
+  private volatile double diskPressure;
+  private volatile double diskPressureBytes = 1;
 
   /**
    * How far writes have outrun the compactions that free space for them, from 0 to 1: what eager
    * jobs would have freed on the node, as a part of that and half of the free space.
    */
-  double crowding() {
-    return crowding;
+  double diskPressure() {
+    return diskPressure;
   }
 
   /** The bytes of which the disk pressure is a part. */
-  double crowdedBytes() {
-    return crowdedBytes;
+  double diskPressureBytes() {
+    return diskPressureBytes;
   }
 
   private static double budget(CompactionOptions options) {
@@ -166,7 +166,7 @@ public final class SpaceBudget {
     double freed = (share.growing ? held : CostModel.spaceFreedBy(runs)) + deleted;
     double atOnce = Levels.uncompressedBytes(runs) + deleted;
     offers.add(new Offer(share, ratio, freed, atOnce, onDisk, share.runs, at -> share.runs = at));
-    BlobCensus blobs = BlobCensus.of(levels);
+    LiveBlobFiles blobs = LiveBlobFiles.of(levels);
     long garbage = options.isTiered() ? Math.max(0, blobs.garbageBytes() - held) : 0;
     ratio = (double) garbage / Math.max(1, blobs.fileBytes() + levels.tableBytes() - garbage);
     offers.add(
@@ -178,7 +178,7 @@ public final class SpaceBudget {
    *
    * @param idlePeriod see {@link NodeWriteLoad#isInIdlePeriod}
    */
-  public void allocate(TableRoom.Available diskSpace, boolean idlePeriod) {
+  public void allocate(DiskSpace.Available diskSpace, boolean idlePeriod) {
     offers.sort(Comparator.comparingDouble(Offer::ratio).reversed());
     double overBudget =
         offers.stream().mapToDouble(Offer::freed).sum()
@@ -187,10 +187,10 @@ public final class SpaceBudget {
     // A full disk takes only deletes, which must not be slowed.
     double overdue =
         diskSpace.toUnblock() > 0 ? 0 : offers.stream().mapToDouble(Offer::overdueBytes).sum();
-    crowdedBytes = overdue + Math.max(1, diskSpace.bytes());
-    crowding = overdue / crowdedBytes;
+    diskPressureBytes = overdue + Math.max(1, diskSpace.bytes());
+    diskPressure = overdue / diskPressureBytes;
     for (Offer next : offers) {
-      next.of.underDiskPressure = crowding > HIGH_DISK_PRESSURE;
+      next.of.underDiskPressure = diskPressure > HIGH_DISK_PRESSURE;
       // The budget is a mean, so a merge should end as far below it as it starts above.
       boolean due =
           overBudget > next.atOnce / 2 || overDisk > 0 || 2 * next.diskBytes > diskSpace.bytes();

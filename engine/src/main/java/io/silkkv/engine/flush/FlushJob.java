@@ -18,7 +18,7 @@ import io.silkkv.engine.version.Tier;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.engine.version.VersionSet;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class FlushJob {
   private final TableStore store;
   private final VersionSet versions;
-  private final TableRoom diskSpace;
+  private final DiskSpace diskSpace;
   private final InstantSource clock;
   private final BooleanSupplier stopped;
 
@@ -45,7 +45,7 @@ public final class FlushJob {
   public FlushJob(
       TableStore store,
       VersionSet versions,
-      TableRoom diskSpace,
+      DiskSpace diskSpace,
       InstantSource clock,
       BooleanSupplier stopped) {
     this.store = store;

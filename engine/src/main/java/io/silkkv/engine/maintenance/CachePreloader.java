@@ -9,7 +9,7 @@ import io.silkkv.engine.read.PublishedState;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.IoJob;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.version.DamagedTables;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.ReadStatistics;
@@ -72,7 +72,7 @@ public final class CachePreloader {
     this.io = context.io();
     this.stopped = context.stopped();
     this.misses = cache.misses();
-    this.slot = context.jobs().slot(Lane.WARM, this::runOnce, () -> expected.get() == null ? 0 : 1);
+    this.slot = context.jobs().slot(JobPool.WARM, this::runOnce, () -> expected.get() == null ? 0 : 1);
   }
 
   /** The tree may have tables that were written elsewhere, or before the start. */

@@ -6,7 +6,7 @@ import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.scheduler.BackgroundJobs;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ public final class ListenerNotifier {
 
   public ListenerNotifier(EngineListener listener, BackgroundJobs jobs) {
     this.listener = listener;
-    this.slot = jobs.slot(Lane.NOTICE, this::deliver);
+    this.slot = jobs.slot(JobPool.NOTICE, this::deliver);
   }
 
   public void flushWanted() {

@@ -5,10 +5,10 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.reclaim.Reclaimer;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.IoJob;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.scrub.Scrubber;
 import io.silkkv.engine.version.ObsoleteFiles;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +27,7 @@ public final class PeriodicJobs {
 
   private final String name;
   private final JobContext context;
-  private final TableRoom diskSpace;
+  private final DiskSpace diskSpace;
   private final Scrubber scrubber;
   private final Reclaimer reclaimer;
   private final ObsoleteFiles obsoleteFiles;
@@ -53,7 +53,7 @@ public final class PeriodicJobs {
   public PeriodicJobs(
       String name,
       JobContext context,
-      TableRoom diskSpace,
+      DiskSpace diskSpace,
       Scrubber scrubber,
       Reclaimer reclaimer,
       ObsoleteFiles obsoleteFiles,
@@ -66,8 +66,8 @@ public final class PeriodicJobs {
     this.obsoleteFiles = obsoleteFiles;
 
     this.engine = engine;
-    this.scrubs = context.jobs().slot(Lane.SCRUB, this::scrubNext);
-    this.estimates = context.jobs().slot(Lane.SCRUB, this::estimate);
+    this.scrubs = context.jobs().slot(JobPool.SCRUB, this::scrubNext);
+    this.estimates = context.jobs().slot(JobPool.SCRUB, this::estimate);
   }
 
   /** Asks for the work that is due. Does not wait. */

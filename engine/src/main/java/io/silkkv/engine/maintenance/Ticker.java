@@ -39,8 +39,8 @@ public final class Ticker implements AutoCloseable {
   }
 
   /** Runs all tasks once. */
-  public void beat() {
-    writes.beat();
+  public void tick() {
+    writes.tick();
     for (Runnable task : tasks) {
       try {
         task.run();
@@ -61,7 +61,7 @@ public final class Ticker implements AutoCloseable {
   private void run() {
     try {
       while (!closed.await(1, TimeUnit.SECONDS)) {
-        beat();
+        tick();
       }
     } catch (InterruptedException e) {
       // Only the end of the process interrupts this thread.

@@ -103,7 +103,7 @@ final class Arena {
   }
 
   /** Bytes that the next part of a value can have without a new slab; a multiple of the unit. */
-  int valueRoomBytes() {
+  int freeValueBytes() {
     return values.freeBytes;
   }
 

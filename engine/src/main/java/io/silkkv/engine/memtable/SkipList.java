@@ -87,7 +87,7 @@ final class SkipList {
   private boolean spliceIsWhole;
 
   /** The writer's. */
-  private final RecentPlaces recent = new RecentPlaces();
+  private final InsertHints recent = new InsertHints();
 
   /** The marks of the head's links; stored with release, loaded with acquire. */
   private final int[] headMarks = new int[MAX_HEIGHT];
@@ -208,7 +208,7 @@ final class SkipList {
     int at = linkOffset;
     int done = 0;
     while (done < value.length()) {
-      int room = arena.valueRoomBytes() - EXTENT_HEADER_BYTES;
+      int room = arena.freeValueBytes() - EXTENT_HEADER_BYTES;
       if (room < 2 * EXTENT_HEADER_BYTES) {
         room = arena.maxAllocationBytes() - EXTENT_HEADER_BYTES;
       }

@@ -16,7 +16,7 @@ import io.silkkv.engine.version.TableLayout;
 import io.silkkv.engine.version.TableOutput;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.VersionEdit;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -39,7 +39,7 @@ public record Rebuilder(
     FileSystem files,
     TableLayout layout,
     long fileBytes,
-    TableRoom diskSpace,
+    DiskSpace diskSpace,
     InstantSource clock) {
   /**
    * Writes the directory and makes it durable. A failure removes what was written.
@@ -82,7 +82,7 @@ public record Rebuilder(
 
   private final class Output implements EngineCopy.Visitor, AutoCloseable {
     private final TableStore store;
-    private final TableRoom.Reservation reservation;
+    private final DiskSpace.Reservation reservation;
     private final List<VersionEdit.Added> tables = new ArrayList<>();
     private long lastNumber;
     private @Nullable TableOutput table;

@@ -63,33 +63,33 @@ public final class BackgroundJobs implements AutoCloseable {
 
   /** What the idle threads of each pool wait for. */
   @GuardedBy("lock")
-  private final Map<Lane, Condition> queued = new EnumMap<>(Lane.class);
+  private final Map<JobPool, Condition> queued = new EnumMap<>(JobPool.class);
 
   @GuardedBy("lock")
-  private final Map<Lane, Deque<Slot>> queues = new EnumMap<>(Lane.class);
+  private final Map<JobPool, Deque<Slot>> queues = new EnumMap<>(JobPool.class);
 
   @GuardedBy("lock")
   private boolean closed;
 
   private final List<Thread> threads = new ArrayList<>();
 
-  private BackgroundJobs(Mode mode, ToIntFunction<Lane> threadsOf) {
+  private BackgroundJobs(Mode mode, ToIntFunction<JobPool> threadsOf) {
     this.mode = mode;
-    for (Lane lane : Lane.values()) {
-      for (int i = 0; i < threadsOf.applyAsInt(lane); i++) {
-        addThread(lane, Integer.toString(i), false);
+    for (JobPool pool : JobPool.values()) {
+      for (int i = 0; i < threadsOf.applyAsInt(pool); i++) {
+        addThread(pool, Integer.toString(i), false);
       }
     }
     for (int i = 0; mode == Mode.THREADS && i < EXPRESS_THREADS; i++) {
-      addThread(Lane.FLUSH, "express-" + i, true);
+      addThread(JobPool.FLUSH, "express-" + i, true);
     }
   }
 
-  private void addThread(Lane lane, String suffix, boolean express) {
+  private void addThread(JobPool pool, String suffix, boolean express) {
     Thread thread =
         new Thread(
-            () -> work(lane, express),
-            "silkkv-" + lane.name().toLowerCase(Locale.ROOT) + "-" + suffix);
+            () -> work(pool, express),
+            "silkkv-" + pool.name().toLowerCase(Locale.ROOT) + "-" + suffix);
     thread.setDaemon(true);
     threads.add(thread);
   }
@@ -104,7 +104,7 @@ public final class BackgroundJobs implements AutoCloseable {
       throw new IllegalArgumentException(
           "threadsPerPool " + threadsPerPool + " must be at least 1");
     }
-    return start(lane -> threadsPerPool);
+    return start(pool -> threadsPerPool);
   }
 
   /**
@@ -117,8 +117,8 @@ public final class BackgroundJobs implements AutoCloseable {
     long affordable = Math.max(4, Runtime.getRuntime().maxMemory() / HEAP_PER_THREAD);
     int quarter = (int) Math.min(processors / 4, affordable);
     return start(
-        lane ->
-            switch (lane) {
+        pool ->
+            switch (pool) {
               case FLUSH, L0, BACKLOG ->
                   Math.max(quarter, Math.max(2, Math.min(processors / 2, 4)));
               case DEEP -> Math.max(2, quarter);
@@ -126,7 +126,7 @@ public final class BackgroundJobs implements AutoCloseable {
             });
   }
 
-  private static BackgroundJobs start(ToIntFunction<Lane> threadsOf) {
+  private static BackgroundJobs start(ToIntFunction<JobPool> threadsOf) {
     BackgroundJobs jobs = new BackgroundJobs(Mode.THREADS, threadsOf);
     jobs.threads.forEach(Thread::start);
     return jobs;
@@ -134,12 +134,12 @@ public final class BackgroundJobs implements AutoCloseable {
 
   /** No threads: whoever asks for a run does it before the request returns. */
   public static BackgroundJobs inline() {
-    return new BackgroundJobs(Mode.INLINE, lane -> 0);
+    return new BackgroundJobs(Mode.INLINE, pool -> 0);
   }
 
   /** No threads: nothing runs until {@link #runOne} says so. */
   public static BackgroundJobs manual() {
-    return new BackgroundJobs(Mode.MANUAL, lane -> 0);
+    return new BackgroundJobs(Mode.MANUAL, pool -> 0);
   }
 
   /**
@@ -148,8 +148,8 @@ public final class BackgroundJobs implements AutoCloseable {
    * @param body does all work that is due, or a part of it and then asks for another run; it
    *     handles its own failures
    */
-  public Slot slot(Lane lane, Runnable body) {
-    return slot(lane, body, () -> 0);
+  public Slot slot(JobPool pool, Runnable body) {
+    return slot(pool, body, () -> 0);
   }
 
   /**
@@ -157,8 +157,8 @@ public final class BackgroundJobs implements AutoCloseable {
    *
    * @param urgency whole steps count; asked under a lock, so it must neither wait nor take a lock
    */
-  public Slot slot(Lane lane, Runnable body, DoubleSupplier urgency) {
-    return slot(lane, body, urgency, () -> false);
+  public Slot slot(JobPool pool, Runnable body, DoubleSupplier urgency) {
+    return slot(pool, body, urgency, () -> false);
   }
 
   /**
@@ -167,16 +167,16 @@ public final class BackgroundJobs implements AutoCloseable {
    * @param express whether the next run is; asked like the urgency. A request must follow when it
    *     changes
    */
-  public Slot slot(Lane lane, Runnable body, DoubleSupplier urgency, BooleanSupplier express) {
-    return new Slot(lane, body, urgency, express);
+  public Slot slot(JobPool pool, Runnable body, DoubleSupplier urgency, BooleanSupplier express) {
+    return new Slot(pool, body, urgency, express);
   }
 
   /** Runs the slot of a pool that is next; false when none waits. */
-  public boolean runOne(Lane lane) {
+  public boolean runOne(JobPool pool) {
     Slot next;
     lock.lock();
     try {
-      next = poll(lane, slot -> true);
+      next = poll(pool, slot -> true);
       if (next == null) {
         return false;
       }
@@ -193,44 +193,44 @@ public final class BackgroundJobs implements AutoCloseable {
     boolean ran = true;
     while (ran) {
       ran = false;
-      for (Lane lane : Lane.values()) {
-        ran |= runOne(lane);
+      for (JobPool pool : JobPool.values()) {
+        ran |= runOne(pool);
       }
     }
   }
 
   /** How many slots of a pool wait for a thread. */
-  public int waiting(Lane lane) {
+  public int waiting(JobPool pool) {
     lock.lock();
     try {
-      return queue(lane).size();
+      return queue(pool).size();
     } finally {
       lock.unlock();
     }
   }
 
-  private void work(Lane lane, boolean express) {
-    for (Slot next = take(lane, express); next != null; next = take(lane, express)) {
+  private void work(JobPool pool, boolean express) {
+    for (Slot next = take(pool, express); next != null; next = take(pool, express)) {
       try {
         run(next);
       } catch (RuntimeException | Error e) {
         // The thread serves other engines too.
-        LOG.error("a {} job did not handle its failure", lane, e);
+        LOG.error("a {} job did not handle its failure", pool, e);
       }
     }
   }
 
   /** Waits for a slot to run; null when this is closed, which alone ends the thread. */
-  private @Nullable Slot take(Lane lane, boolean express) {
+  private @Nullable Slot take(JobPool pool, boolean express) {
     lock.lock();
     try {
       while (!closed) {
-        Slot next = poll(lane, slot -> slot.express.getAsBoolean() == express);
+        Slot next = poll(pool, slot -> slot.express.getAsBoolean() == express);
         if (next != null) {
           next.state = State.RUNNING;
           return next;
         }
-        queued(lane).awaitUninterruptibly();
+        queued(pool).awaitUninterruptibly();
       }
       return null;
     } finally {
@@ -265,8 +265,8 @@ public final class BackgroundJobs implements AutoCloseable {
         return true;
       }
       slot.state = State.QUEUED;
-      queue(slot.lane).add(slot);
-      queued(slot.lane).signalAll();
+      queue(slot.pool).add(slot);
+      queued(slot.pool).signalAll();
       return false;
     } finally {
       lock.unlock();
@@ -278,8 +278,8 @@ public final class BackgroundJobs implements AutoCloseable {
    * engine beside busy ones would starve.
    */
   @GuardedBy("lock")
-  private @Nullable Slot poll(Lane lane, Predicate<Slot> eligible) {
-    Deque<Slot> queue = queue(lane);
+  private @Nullable Slot poll(JobPool pool, Predicate<Slot> eligible) {
+    Deque<Slot> queue = queue(pool);
     int passesPerStep = Math.max(PASSES_PER_STEP, queue.size());
     Slot next = null;
     long max = Long.MIN_VALUE;
@@ -301,13 +301,13 @@ public final class BackgroundJobs implements AutoCloseable {
   }
 
   @GuardedBy("lock")
-  private Deque<Slot> queue(Lane lane) {
-    return queues.computeIfAbsent(lane, unused -> new ArrayDeque<>());
+  private Deque<Slot> queue(JobPool pool) {
+    return queues.computeIfAbsent(pool, unused -> new ArrayDeque<>());
   }
 
   @GuardedBy("lock")
-  private Condition queued(Lane lane) {
-    return queued.computeIfAbsent(lane, unused -> lock.newCondition());
+  private Condition queued(JobPool pool) {
+    return queued.computeIfAbsent(pool, unused -> lock.newCondition());
   }
 
   /** Ends the threads after the jobs that run now; queued slots never run. Idempotent. */
@@ -341,7 +341,7 @@ public final class BackgroundJobs implements AutoCloseable {
 
   /** One kind of work of one engine. Thread-safe. */
   public final class Slot implements AutoCloseable {
-    private final Lane lane;
+    private final JobPool pool;
     private final Runnable body;
     private final DoubleSupplier urgency;
     private final BooleanSupplier express;
@@ -357,8 +357,8 @@ public final class BackgroundJobs implements AutoCloseable {
     /** The thread that runs the body now. */
     private volatile @Nullable Thread runner;
 
-    private Slot(Lane lane, Runnable body, DoubleSupplier urgency, BooleanSupplier express) {
-      this.lane = lane;
+    private Slot(JobPool pool, Runnable body, DoubleSupplier urgency, BooleanSupplier express) {
+      this.pool = pool;
       this.body = body;
       this.urgency = urgency;
       this.express = express;
@@ -382,10 +382,10 @@ public final class BackgroundJobs implements AutoCloseable {
           runHere = true;
         } else if (state == State.IDLE) {
           state = State.QUEUED;
-          queue(lane).add(this);
+          queue(pool).add(this);
         }
         if (state == State.QUEUED) {
-          queued(lane).signalAll();
+          queued(pool).signalAll();
         }
       } finally {
         lock.unlock();
@@ -415,7 +415,7 @@ public final class BackgroundJobs implements AutoCloseable {
       try {
         closing = true;
         if (state == State.QUEUED) {
-          queue(lane).remove(this);
+          queue(pool).remove(this);
         }
         if (state == State.RUNNING_AND_WANTED) {
           state = State.RUNNING;

@@ -2,16 +2,16 @@ package io.silkkv.engine.scheduler;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
-import io.silkkv.engine.scheduler.VolumeShare.Verdict;
+import io.silkkv.engine.scheduler.CapacityEstimator.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
  * SILK's rule (Balmau et al., USENIX ATC '19, algorithm 1): internal work gets {@code I =
  * max(floor, T - C - epsilon)}, and deeper compactions pause while that leaves nothing for them.
  * The rule holds for all that moves, for reads alone and for writes alone, each with its own bound
- * ({@link VolumeShare}), and for the number of requests ({@link RequestShare}). The tightest
+ * ({@link CapacityEstimator}), and for the number of requests ({@link RequestShare}). The tightest
  * counts. In a {@link Burst} they pause throughout. Then, and while compactions are due, the logs'
- * fsyncs get only a {@link SyncShare} of the bandwidth.
+ * fsyncs get only a {@link FsyncBudget} of the bandwidth.
  *
  * <p>The floor is what flushes and L0 compactions need, measured ({@link EngineDemand}), and at
  * least what is configured; both share that evenly unless one needs more. A flush writes; an L0
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A function of its inputs and of what it saw before; never waits, knows no clock and no thread.
  * Inputs may be any: totals that go back count as no progress, absurd ones are cut, and within
- * {@value VolumeShare#WINDOW} samples nothing of them is left in C. Not thread-safe.
+ * {@value CapacityEstimator#WINDOW} samples nothing of them is left in C. Not thread-safe.
  */
 final class BandwidthController {
   /** Part of T that floors and the logs may take together. The floors keep half of it. */
@@ -106,16 +106,16 @@ final class BandwidthController {
   private final SilkOptions options;
   private final double processors;
 
-  private final VolumeShare all;
-  private final VolumeShare reads;
-  private final VolumeShare writes;
+  private final CapacityEstimator all;
+  private final CapacityEstimator reads;
+  private final CapacityEstimator writes;
 
   /** The share of replication in C; it has no bound of its own. */
-  private final VolumeShare replication;
+  private final CapacityEstimator replication;
 
   private final Burst burst = new Burst();
-  private final SyncShare syncsOfAll = new SyncShare(MIN_FOR_SYNCS);
-  private final SyncShare syncsOfWrites = new SyncShare(MIN_FOR_SYNCS);
+  private final FsyncBudget syncsOfAll = new FsyncBudget(MIN_FOR_SYNCS);
+  private final FsyncBudget syncsOfWrites = new FsyncBudget(MIN_FOR_SYNCS);
 
   /** Null while the IOPS are unknown. */
   private final @Nullable RequestShare requests;
@@ -124,7 +124,7 @@ final class BandwidthController {
   private int excused;
 
   private @Nullable Sample last;
-  private Allotment current;
+  private IoAllocation current;
 
   /**
    * Gives internal work everything until the second sample.
@@ -144,9 +144,9 @@ final class BandwidthController {
   }
 
   /** With its part of epsilon. */
-  private VolumeShare share(long bound) {
+  private CapacityEstimator share(long bound) {
     double part = (double) bound / options.deviceBytesPerSecond();
-    return new VolumeShare(
+    return new CapacityEstimator(
         (double) bound, options.epsilonBytesPerSecond() * part, options.learns());
   }
 
@@ -163,12 +163,12 @@ final class BandwidthController {
   }
 
   /** How the volume is shared now. */
-  Allotment current() {
+  IoAllocation current() {
     return current;
   }
 
   /** Takes a sample; the result is {@link #current()}. */
-  Allotment look(Sample now) {
+  IoAllocation sample(Sample now) {
     Sample before = last;
     if (before == null) {
       last = now;
@@ -207,7 +207,7 @@ final class BandwidthController {
     writes.follow(written, ownWritten, elapsed);
     replication.follow(sent, 0, elapsed);
     // Absurd totals must not linger in the averages.
-    double max = all.max() * elapsed / 1e9 * VolumeShare.WINDOW;
+    double max = all.max() * elapsed / 1e9 * CapacityEstimator.WINDOW;
     double syncs = progress(before.requests().logSyncs(), now.requests().logSyncs());
     double cost = sane(progress(before.requests().syncBytes(), now.requests().syncBytes()), max);
     burst.follow(sane(written, max) - cost, elapsed);
@@ -223,7 +223,7 @@ final class BandwidthController {
     judge(writes, verdicts.writes(), elapsed);
   }
 
-  private void judge(VolumeShare bytes, Verdict verdict, double elapsed) {
+  private void judge(CapacityEstimator bytes, Verdict verdict, double elapsed) {
     Verdict own = requests == null ? verdict : requests.about(bytes, verdict);
     excused += own != verdict && !bytes.equals(all) ? 1 : 0;
     bytes.judge(own, elapsed);
@@ -278,12 +278,12 @@ final class BandwidthController {
         .within(Math.max(forFloors(writes, logs), minWrites), 0.5);
   }
 
-  private static double forFloors(VolumeShare bound, double logs) {
+  private static double forFloors(CapacityEstimator bound, double logs) {
     double max = MAX_FLOORS * bound.max();
     return Math.max(max / 2, max - logs);
   }
 
-  private Allotment allocation(Needs needs, double cores, boolean pauses) {
+  private IoAllocation allocation(Needs needs, double cores, boolean pauses) {
     double device = all.max();
     double trim = needs.trimming() ? TRIM_PART * Math.min(device, processors * BYTES_PER_CORE) : 0;
     double l0Need = Math.max(sane(needs.l0(), device), trim);
@@ -307,26 +307,26 @@ final class BandwidthController {
     double logged = burst.logged();
     double claimable = bursts ? 0 : MAX_AMPLIFICATION * logged;
 
-    Allotment.Requests counted =
-        requests == null ? Allotment.Requests.UNLIMITED : requests.allocate(floor, claimable, size);
+    IoAllocation.Requests counted =
+        requests == null ? IoAllocation.Requests.UNLIMITED : requests.allocate(floor, claimable, size);
     if (bursts || (known && needs.due() > 0)) {
-      var claim = new SyncShare.Claim(FLUSHED_PER_BYTE * logged, 0, claimable);
+      var claim = new FsyncBudget.Claim(FLUSHED_PER_BYTE * logged, 0, claimable);
       counted =
           counted
               .within(syncsOfAll.syncs(device, claim))
               .within(syncsOfWrites.syncs(writes.max(), claim));
     }
-    Allotment.Rates rates =
-        new Allotment.Rates(
+    IoAllocation.Rates rates =
+        new IoAllocation.Rates(
             rate(left, floor), rate(readsLeft, floors.reads()), rate(writesLeft, floors.writes()));
-    return new Allotment(
+    return new IoAllocation(
         (long) Math.min(all.capacity(), reads.capacity() + writes.capacity()),
         collisions(),
         (long) all.clientRate(),
         (long) replication.clientRate(),
         settled(
             rates,
-            new Allotment.Rates((long) floor, (long) floors.reads(), (long) floors.writes())),
+            new IoAllocation.Rates((long) floor, (long) floors.reads(), (long) floors.writes())),
         (long) floors.flush(),
         (long) Math.min(floors.l0(), Math.max(l0Need, cores * BYTES_PER_CORE)),
         bursts || (pauses && leavesNothing && !idle),
@@ -351,11 +351,11 @@ final class BandwidthController {
   }
 
   /** The rates in force, when new ones differ little and are not the floor. */
-  private Allotment.Rates settled(Allotment.Rates next, Allotment.Rates floors) {
+  private IoAllocation.Rates settled(IoAllocation.Rates next, IoAllocation.Rates floors) {
     if (last == null) {
       return next;
     }
-    Allotment.Rates now = current.internal();
+    IoAllocation.Rates now = current.internal();
     boolean keep =
         isLike(next.total(), now.total(), floors.total())
             && isLike(next.reads(), now.reads(), floors.reads())
@@ -369,15 +369,15 @@ final class BandwidthController {
     return next == now || (small && both);
   }
 
-  private Allotment prioritiesOnly() {
+  private IoAllocation prioritiesOnly() {
     DeviceBudget budget = options.budget();
     long floor = options.floorBytesPerSecond() / 2;
-    return new Allotment(
+    return new IoAllocation(
         budget.totalBytesPerSecond(),
         collisions(),
         (long) all.clientRate(),
         (long) replication.clientRate(),
-        new Allotment.Rates(
+        new IoAllocation.Rates(
             budget.totalBytesPerSecond(),
             budget.readBytesPerSecond(),
             budget.writeBytesPerSecond()),
@@ -386,7 +386,7 @@ final class BandwidthController {
         false,
         false,
         processors,
-        Allotment.Requests.UNLIMITED,
+        IoAllocation.Requests.UNLIMITED,
         IoRequest.USUAL_BYTES);
   }
 }

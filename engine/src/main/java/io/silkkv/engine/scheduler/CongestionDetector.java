@@ -1,7 +1,7 @@
 package io.silkkv.engine.scheduler;
 
 import io.silkkv.engine.io.IoCounters.Direction;
-import io.silkkv.engine.scheduler.VolumeShare.Verdict;
+import io.silkkv.engine.scheduler.CapacityEstimator.Verdict;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
  * are waits for a processor, which {@link RunQueueDelay} takes off. What a request takes at rest is
  * learned: the least average of the last windows.
  *
- * <p>{@link #moved} is called by any thread, {@link #look} by one.
+ * <p>{@link #moved} is called by any thread, {@link #sample} by one.
  */
 final class CongestionDetector {
   private static final int TIMES_SLOWER = 4;
@@ -81,7 +81,7 @@ final class CongestionDetector {
       slowBefore = allSlow;
       nanosBefore = allNanos;
       since = now;
-      return judges ? (slowed ? Verdict.CONGESTED : Verdict.CALM) : Verdict.UNKNOWN;
+      return judges ? (slowed ? Verdict.CONGESTED : Verdict.CLEAR) : Verdict.UNKNOWN;
     }
 
     /** Whether a second ends now that was spent on waiting for a good part. */
@@ -126,7 +126,7 @@ final class CongestionDetector {
   }
 
   /** What the window says that ends now; {@link Verdict#UNKNOWN} while it goes on. */
-  Verdict look(Direction direction, long now) {
+  Verdict sample(Direction direction, long now) {
     return side(direction).judge(now);
   }
 }

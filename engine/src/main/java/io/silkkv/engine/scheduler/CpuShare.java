@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * a larger machine. It counts on that share whatever its neighbours do. When its clients use the
  * share up, background work takes CPUs that are idle.
  *
- * <p>{@link #charge} is called by any thread, {@link #look} by one.
+ * <p>{@link #charge} is called by any thread, {@link #sample} by one.
  */
 final class CpuShare {
   /**
@@ -92,7 +92,7 @@ final class CpuShare {
    *
    * @param calls any total that grows with each call of a client
    */
-  double look(long time, long calls) {
+  double sample(long time, long calls) {
     Totals before = last;
     if (before != null && time - before.time() < SAMPLE_NANOS) {
       return share;

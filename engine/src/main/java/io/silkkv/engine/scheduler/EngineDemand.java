@@ -47,7 +47,7 @@ final class EngineDemand {
    * @param jobBytes bytes that the compactions under way move from their start to their end
    * @param l0Amplification bytes that an L0 compaction reads and writes for each byte of level 0
    */
-  void look(EngineLoad load, long flushedBytes, long jobBytes, double l0Amplification, long now) {
+  void sample(EngineLoad load, long flushedBytes, long jobBytes, double l0Amplification, long now) {
     follow(load.writtenBytes(), now);
     double stored = Math.max(MIN_STORED, load.storedPerByte());
     unflushed = stored * Math.max(0, (double) load.unflushedBytes() - Math.max(0, flushedBytes));

@@ -114,7 +114,7 @@ public final class EngineIo implements AutoCloseable {
   }
 
   /** What the engine needs now. Called by the controller's thread only. */
-  EngineDemand look(long now) {
+  EngineDemand sample(long now) {
     long flushed;
     long running;
     double amplification;
@@ -123,7 +123,7 @@ public final class EngineIo implements AutoCloseable {
       running = compactionBytes;
       amplification = l0Amplification;
     }
-    demand.look(load.get(), flushed, running, amplification, now);
+    demand.sample(load.get(), flushed, running, amplification, now);
     return demand;
   }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IoJob {
   /** The steps of urgency that a job can gain by its age. */
-  public static final int MOST_AGED = 4;
+  public static final int MAX_AGED = 4;
 
   /**
    * Age that counts like one step of urgency, so that a large job does not wait for ever smaller
@@ -85,7 +85,7 @@ public final class IoJob {
 
   long urgency(long now) {
     double own = description.urgency().getAsDouble();
-    double aged = own + Math.min(MOST_AGED, Math.max(0, now - startedAt) / AGING_NANOS);
+    double aged = own + Math.min(MAX_AGED, Math.max(0, now - startedAt) / AGING_NANOS);
     // The cast takes care of NaN.
     return (long) Math.max(0, Math.min(aged, MAX_URGENCY));
   }

@@ -1,7 +1,7 @@
 package io.silkkv.engine.scheduler;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.IoStatistics;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters.Direction;
 import java.util.ArrayList;
@@ -187,21 +187,21 @@ final class IoLimiter<L extends TokenPolicy> implements AutoCloseable {
   }
 
   /** What the requests of each throttled class got and waited for so far. */
-  List<IoFigures.Requests> figures() {
+  List<IoStatistics.Requests> statistics() {
     lock.lock();
     try {
-      List<IoFigures.Requests> figures = new ArrayList<>();
+      List<IoStatistics.Requests> statistics = new ArrayList<>();
       tallies.forEach(
           (why, tally) ->
-              figures.add(
-                  new IoFigures.Requests(
+              statistics.add(
+                  new IoStatistics.Requests(
                       why,
                       tally.requests,
                       tally.bytes,
                       tally.waits,
                       tally.waitedNanos,
                       policy.waiting(why))));
-      return figures;
+      return statistics;
     } finally {
       lock.unlock();
     }

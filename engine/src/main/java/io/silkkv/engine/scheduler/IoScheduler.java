@@ -1,8 +1,8 @@
 package io.silkkv.engine.scheduler;
 
 import io.silkkv.engine.api.DeviceBudget;
-import io.silkkv.engine.api.IoFigures;
-import io.silkkv.engine.api.IopsFigures;
+import io.silkkv.engine.api.IoStatistics;
+import io.silkkv.engine.api.IopsStatistics;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.FileSystem;
@@ -187,8 +187,8 @@ public final class IoScheduler implements AutoCloseable {
   }
 
   /** How the volume's requests are shared now. */
-  public IopsFigures iops() {
-    return control == null ? IopsFigures.NONE : control.iops();
+  public IopsStatistics iops() {
+    return control == null ? IopsStatistics.NONE : control.iops();
   }
 
   /** Tells where the calls of clients are counted. */
@@ -312,15 +312,15 @@ public final class IoScheduler implements AutoCloseable {
   }
 
   /** What it does now. */
-  public IoFigures figures() {
+  public IoStatistics statistics() {
     if (limiter == null) {
-      return new IoFigures(policy, 0, 0, 0, 0, 0, 0, 0, 0, false, 0, 0, List.of());
+      return new IoStatistics(policy, 0, 0, 0, 0, 0, 0, 0, 0, false, 0, 0, List.of());
     }
     if (control == null) {
-      return new IoFigures(
-          policy, 0, 0, 0, 0, 0, limiter.ratePerSecond(), 0, 0, false, 0, 0, limiter.figures());
+      return new IoStatistics(
+          policy, 0, 0, 0, 0, 0, limiter.ratePerSecond(), 0, 0, false, 0, 0, limiter.statistics());
     }
-    return control.figures(policy);
+    return control.statistics(policy);
   }
 
   /** Ends all waits and the thread. Idempotent. */

@@ -61,7 +61,7 @@ final class NodeDemand {
    *
    * @param freeMemory bytes that all memtables together may still take
    */
-  BandwidthController.Needs look(long now, long freeMemory) {
+  BandwidthController.Needs sample(long now, long freeMemory) {
     int extra = Math.max(MIN_PER_SAMPLE, shares.size() / SAMPLES_PER_ROUND + 1);
     for (int left = Math.min(extra, shares.size()); left > 0; left--) {
       ask(shares.keySet().iterator().next(), now);
@@ -85,7 +85,7 @@ final class NodeDemand {
     changed.remove(engine);
     boolean open = engine.isOpen();
     boolean working = engine.isWorking();
-    EngineDemand demand = open ? engine.look(now) : null;
+    EngineDemand demand = open ? engine.sample(now) : null;
     Share after = demand == null ? Share.NONE : Share.of(demand);
     Share before = shares.remove(engine);
     total = total.replacing(before == null ? Share.NONE : before, after);

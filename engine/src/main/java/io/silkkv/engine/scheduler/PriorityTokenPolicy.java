@@ -103,7 +103,7 @@ final class PriorityTokenPolicy implements TokenPolicy {
   }
 
   /** The rates of all internal work together. */
-  void setRates(Allotment.Rates rates, long now) {
+  void setRates(IoAllocation.Rates rates, long now) {
     common.setRate((double) rates.total(), now);
     reads.setRate((double) rates.reads(), now);
     writes.setRate((double) rates.writes(), now);

@@ -2,7 +2,7 @@ package io.silkkv.engine.scheduler;
 
 /**
  * A volume's IOPS, as one more bound of {@link BandwidthController}'s rule. Where they are short,
- * the logs make fewer fsyncs ({@link SyncShare}), and background work makes larger requests. Not
+ * the logs make fewer fsyncs ({@link FsyncBudget}), and background work makes larger requests. Not
  * thread-safe.
  */
 final class RequestShare {
@@ -40,24 +40,24 @@ final class RequestShare {
     }
   }
 
-  private VolumeShare volume;
+  private CapacityEstimator volume;
 
-  private final SyncShare logs = new SyncShare(MIN_FOR_LOGS);
+  private final FsyncBudget logs = new FsyncBudget(MIN_FOR_LOGS);
 
   /**
    * @param volume counts requests in place of bytes
    */
-  RequestShare(VolumeShare volume) {
+  RequestShare(CapacityEstimator volume) {
     this.volume = volume;
   }
 
   /** Goes on with another bound. */
-  void replace(VolumeShare next) {
+  void replace(CapacityEstimator next) {
     volume = next;
   }
 
   /** Takes a sample, so many nanoseconds after the last one. */
-  void follow(Totals before, Totals now, VolumeShare.Verdict verdict, double elapsed) {
+  void follow(Totals before, Totals now, CapacityEstimator.Verdict verdict, double elapsed) {
     double ofLogs = BandwidthController.progress(before.logs(), now.logs());
     double ofOthers = BandwidthController.progress(before.others(), now.others());
     double ofBackground = BandwidthController.progress(before.background(), now.background());
@@ -73,9 +73,9 @@ final class RequestShare {
    * What a verdict says about another bound. A queue is not held against one that is less used than
    * the IOPS, or compactions would lose bandwidth that is idle.
    */
-  VolumeShare.Verdict about(VolumeShare other, VolumeShare.Verdict verdict) {
-    boolean excused = verdict == VolumeShare.Verdict.CONGESTED && volume.used() > other.used();
-    return excused ? VolumeShare.Verdict.UNKNOWN : verdict;
+  CapacityEstimator.Verdict about(CapacityEstimator other, CapacityEstimator.Verdict verdict) {
+    boolean excused = verdict == CapacityEstimator.Verdict.CONGESTED && volume.used() > other.used();
+    return excused ? CapacityEstimator.Verdict.UNKNOWN : verdict;
   }
 
   /**
@@ -97,13 +97,13 @@ final class RequestShare {
    * @param claimable the most bytes per second for which the logs yield to background work
    * @param size of its requests
    */
-  Allotment.Requests allocate(double floorBytes, double claimable, int size) {
+  IoAllocation.Requests allocate(double floorBytes, double claimable, int size) {
     double floor = floorBytes / size;
-    return new Allotment.Requests(
+    return new IoAllocation.Requests(
         Math.round(logs.clients()),
         (long) Math.max(1, Math.max(floor, volume.left(BY_CHANCE))),
         // Not the estimated capacity: its fall may be a false alarm, which must not delay writes at
         // once.
-        logs.syncs(volume.max(), new SyncShare.Claim(0, floor, claimable / size)));
+        logs.syncs(volume.max(), new FsyncBudget.Claim(0, floor, claimable / size)));
   }
 }

@@ -1,8 +1,8 @@
 package io.silkkv.engine.scheduler;
 
 import io.silkkv.engine.api.DeviceBudget;
-import io.silkkv.engine.api.IoFigures;
-import io.silkkv.engine.api.IopsFigures;
+import io.silkkv.engine.api.IoStatistics;
+import io.silkkv.engine.api.IopsStatistics;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
@@ -79,7 +79,7 @@ final class SilkControl implements AutoCloseable {
   private volatile LongSupplier freeMemory = () -> Long.MAX_VALUE;
 
   /** Written by the thread only. */
-  private volatile Allotment latest;
+  private volatile IoAllocation latest;
 
   /** What the engines needed at the last sample. Written by the thread only. */
   private volatile BandwidthController.Needs needs = BandwidthController.Needs.NONE;
@@ -99,7 +99,7 @@ final class SilkControl implements AutoCloseable {
   private volatile long estimatedIops;
 
   /** What the limiter works by. Confined to the thread, like all below. */
-  private Allotment applied;
+  private IoAllocation applied;
 
   private BandwidthController controller;
 
@@ -252,7 +252,7 @@ final class SilkControl implements AutoCloseable {
     boolean healthy = true;
     while (!awaitClose()) {
       try {
-        look();
+        sample();
         healthy = true;
       } catch (RuntimeException e) {
         // Rates stay as they are; said once, because it would come back in every period.
@@ -277,7 +277,7 @@ final class SilkControl implements AutoCloseable {
   }
 
   /** One period's work. */
-  void look() {
+  void sample() {
     SilkOptions wanted = options;
     if (!wanted.equals(controlled)) {
       controlled = wanted;
@@ -289,8 +289,8 @@ final class SilkControl implements AutoCloseable {
     if (estimatesIops()) {
       followEstimate(nanoTime.getAsLong());
     }
-    Allotment before = latest;
-    Allotment next = controller.look(measure());
+    IoAllocation before = latest;
+    IoAllocation next = controller.sample(measure());
     if (next.deepPaused() && !before.deepPaused()) {
       pauses.incrementAndGet();
     }
@@ -334,10 +334,10 @@ final class SilkControl implements AutoCloseable {
     long now = nanoTime.getAsLong();
 
     SilkControl first = primary;
-    needs = first == null ? demand.look(now, freeMemory.getAsLong()) : first.needs;
+    needs = first == null ? demand.sample(now, freeMemory.getAsLong()) : first.needs;
     double cores =
         first == null
-            ? cpuShare.look(now, clientRequests.sum() + calls.getAsLong())
+            ? cpuShare.sample(now, clientRequests.sum() + calls.getAsLong())
             : first.latest.cores();
     return new BandwidthController.Sample(
         now,
@@ -350,14 +350,14 @@ final class SilkControl implements AutoCloseable {
         cores,
         needs,
         new BandwidthController.Verdicts(
-            watch.look(Direction.READ, now), watch.look(Direction.WRITE, now)));
+            watch.sample(Direction.READ, now), watch.sample(Direction.WRITE, now)));
   }
 
   private long bytes(IoClass why, Direction direction) {
     return counters.bytes(why, direction);
   }
 
-  private boolean isWorthwhile(Allotment next) {
+  private boolean isWorthwhile(IoAllocation next) {
     return !next.internal().equals(applied.internal())
         || next.deepPaused() != applied.deepPaused()
         || next.requestBytes() != applied.requestBytes()
@@ -371,7 +371,7 @@ final class SilkControl implements AutoCloseable {
     return Math.abs(next - applied) > applied * WORTHWHILE;
   }
 
-  private void apply(Allotment next) {
+  private void apply(IoAllocation next) {
     applied = next;
     limiter.update(
         (policy, now) -> {
@@ -390,10 +390,10 @@ final class SilkControl implements AutoCloseable {
         });
   }
 
-  IoFigures figures(String policy) {
-    Allotment now = latest;
+  IoStatistics statistics(String policy) {
+    IoAllocation now = latest;
     DeviceBudget budget = options.budget();
-    return new IoFigures(
+    return new IoStatistics(
         policy,
         budget.isUnknown() ? 0 : budget.totalBytesPerSecond(),
         budget.isUnknown() ? 0 : now.trustedRate(),
@@ -406,12 +406,12 @@ final class SilkControl implements AutoCloseable {
         now.deepPaused(),
         pauses.get(),
         now.cores(),
-        limiter.figures());
+        limiter.statistics());
   }
 
-  IopsFigures iops() {
-    Allotment.Requests now = latest.requests();
-    return new IopsFigures(
+  IopsStatistics iops() {
+    IoAllocation.Requests now = latest.requests();
+    return new IopsStatistics(
         Math.max(options.budget().iops(), estimatedIops),
         now.clients(),
         now.internal(),

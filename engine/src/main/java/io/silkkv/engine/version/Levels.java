@@ -106,7 +106,7 @@ public record Levels(List<List<TableMetadata>> byLevel) {
 
   /** Numbers of all tables and blob files. */
   public Set<Long> fileNumbers() {
-    Set<Long> numbers = new HashSet<>(BlobCensus.of(this).files().keySet());
+    Set<Long> numbers = new HashSet<>(LiveBlobFiles.of(this).files().keySet());
     byLevel.forEach(level -> level.forEach(table -> numbers.add(table.number())));
     return numbers;
   }

@@ -40,7 +40,7 @@ public final class ReadStatistics {
   }
 
   /** The statistics so far. */
-  public EngineStats.Reads figures() {
+  public EngineStats.Reads statistics() {
     return new EngineStats.Reads(
         memtable.sum(), levels.stream().map(LongAdder::sum).toList(), absent.sum(), cached.sum());
   }

@@ -154,7 +154,7 @@ public final class VersionRecovery {
     List<TableFile> opened = new ArrayList<>();
     try {
       Map<Long, TableFile> open = new HashMap<>();
-      for (BlobFileUsage blobs : BlobCensus.of(levels).files().values()) {
+      for (BlobFileUsage blobs : LiveBlobFiles.of(levels).files().values()) {
         TableFile file = store.openBlobs(blobs, IoClass.RECOVERY);
         opened.add(file);
         open.put(blobs.number(), file);

@@ -1,6 +1,6 @@
 package io.silkkv.engine.volume;
 
-import io.silkkv.engine.volume.VolumeFigures.State;
+import io.silkkv.engine.volume.VolumeStatistics.State;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +83,7 @@ final class MovePolicy {
 
   /** Unless it must, a table goes only where it will not have to leave again soon. */
   private static boolean fits(PooledTable table, TableVolume target, boolean must) {
-    Space space = target.space();
+    VolumeSpace space = target.space();
     long margin = must ? space.reserveBytes() / 2 : 2 * space.reserveBytes();
     return space.usableBytes() - table.bytes() >= margin && !table.isOn(target);
   }

@@ -37,7 +37,7 @@ final class TableCatalog {
     TableCatalog catalog = new TableCatalog(random);
     TableVolume first = volumes.get(0);
     first.files().createDirectories(first.pool().directory());
-    Conversion conversion = new Conversion(first.files(), first.path());
+    PoolConversion conversion = new PoolConversion(first.files(), first.path());
     Map<Path, Optional<UUID>> names = conversion.scan();
     // Or a power cut could bring back a reference whose table is swept now.
     conversion.syncNames(names.keySet());

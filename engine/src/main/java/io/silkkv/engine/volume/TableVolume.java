@@ -1,13 +1,13 @@
 package io.silkkv.engine.volume;
 
 import io.silkkv.engine.api.DeviceBudget;
-import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.IoStatistics;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.io.VolumeException;
 import io.silkkv.engine.scheduler.IoScheduler;
-import io.silkkv.engine.volume.VolumeFigures.State;
+import io.silkkv.engine.volume.VolumeStatistics.State;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public final class TableVolume {
   private final Path path;
   private final Pool pool;
   private final IoScheduler scheduler;
-  private final Supplier<Space> space;
+  private final Supplier<VolumeSpace> space;
   private final Role role;
   private final LongSupplier nanoTime;
 
@@ -67,7 +67,7 @@ public final class TableVolume {
    * @param space must not wait
    */
   public TableVolume(
-      Path path, Role role, IoScheduler scheduler, Supplier<Space> space, LongSupplier nanoTime) {
+      Path path, Role role, IoScheduler scheduler, Supplier<VolumeSpace> space, LongSupplier nanoTime) {
     this.path = path;
     this.pool = Pool.of(path);
     this.role = role;
@@ -91,8 +91,8 @@ public final class TableVolume {
   }
 
   /** Never waits for the volume. */
-  public VolumeFigures figures() {
-    return new VolumeFigures(
+  public VolumeStatistics statistics() {
+    return new VolumeStatistics(
         state(),
         tables.get(),
         tableBytes.get(),
@@ -110,7 +110,7 @@ public final class TableVolume {
     if (role == Role.DRAINING) {
       return tables.get() == 0 ? State.DRAINED : State.DRAINING;
     }
-    Space now = space();
+    VolumeSpace now = space();
     if (now.isTight()) {
       return State.FULL;
     }
@@ -212,7 +212,7 @@ public final class TableVolume {
 
   /** 0 to 1: the used part of T, or what its queue tells. */
   double busy() {
-    IoFigures io = scheduler.figures();
+    IoStatistics io = scheduler.statistics();
     // The clients' rate has the log too.
     double moved = Math.max(read.rate(), (double) io.clientRate()) + written.rate();
     double used = io.deviceRate() == 0 ? 0 : Math.min(1, moved / io.deviceRate());
@@ -220,7 +220,7 @@ public final class TableVolume {
   }
 
   long deviceRate() {
-    return scheduler.figures().deviceRate();
+    return scheduler.statistics().deviceRate();
   }
 
   long tables() {
@@ -231,7 +231,7 @@ public final class TableVolume {
     return tableBytes.get();
   }
 
-  Space space() {
+  VolumeSpace space() {
     return space.get();
   }
 

@@ -77,7 +77,7 @@ public record VolumeList(List<Entry> entries) {
   }
 
   private static IOException damaged(Path root) {
-    return new IOException(file(root) + " is damaged; see docs/volumes.md#files");
+    return new IOException(file(root) + " is damaged; see docs/operate/disks.md#files");
   }
 
   /** The content of the file. */

@@ -1,6 +1,6 @@
 package io.silkkv.engine.volume;
 
-import io.silkkv.engine.volume.VolumeFigures.State;
+import io.silkkv.engine.volume.VolumeStatistics.State;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ final class VolumeSelector {
     TableVolume best = fit.get(0);
     double least = Double.POSITIVE_INFINITY;
     for (TableVolume volume : fit) {
-      Space space = volume.space();
+      VolumeSpace space = volume.space();
       double share = bytes * space.totalBytes() / capacity;
       double excess = share > 0 ? volume.tableBytes() / share - 1 : 0;
       double cost =

@@ -25,7 +25,7 @@ public final class Volumes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Volumes.class);
 
   /** Most volumes of a node. */
-  public static final int MOST = 16;
+  public static final int MAX_VOLUMES = 16;
 
   /** A volume that hangs must not keep the node from stopping. */
   private static final long STOP_MILLIS = 5_000;

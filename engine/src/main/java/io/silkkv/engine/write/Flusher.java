@@ -9,7 +9,7 @@ import io.silkkv.engine.read.PublishedState;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.IoJob;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -63,7 +63,7 @@ public final class Flusher {
   private final AtomicLong bytes = new AtomicLong();
 
   /** Written by the flush. */
-  private volatile boolean waitsForRoom;
+  private volatile boolean waitsForSpace;
 
   /** The newest rotation that the owner waits for. Written by the engine's writer. */
   private volatile Future<?> awaited = CompletableFuture.completedFuture(LogPosition.NONE);
@@ -99,7 +99,7 @@ public final class Flusher {
     this.budget = budget;
     this.io = io;
     this.engine = engine;
-    this.slot = jobs.slot(Lane.FLUSH, this::flushNext, queue::waitingMemtables, this::isExpress);
+    this.slot = jobs.slot(JobPool.FLUSH, this::flushNext, queue::waitingMemtables, this::isExpress);
   }
 
   /** Flushes soon what waits. The caller holds no lock. */
@@ -109,7 +109,7 @@ public final class Flusher {
 
   /** Requests a flush if the disk had no space for the last attempt. */
   public void requestIfWaitingForSpace() {
-    if (waitsForRoom) {
+    if (waitsForSpace) {
       slot.request();
     }
   }
@@ -150,7 +150,7 @@ public final class Flusher {
       var unused = condition.join();
       engine.flushing().accept(next.flushed().position());
       long written = flush(next);
-      waitsForRoom = written < 0;
+      waitsForSpace = written < 0;
       if (written < 0) {
         return;
       }

@@ -1,10 +1,10 @@
 package io.silkkv.engine.write;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.EngineStats.StallCause;
 import io.silkkv.engine.compaction.CompactionScheduler;
 import io.silkkv.engine.flush.FlushQueue;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -49,7 +49,7 @@ public final class WriteStallCheck {
   }
 
   public List<EngineStats.Stall> stalls() {
-    return stalls.figures();
+    return stalls.statistics();
   }
 
   private @Nullable StallCause stallCause() {

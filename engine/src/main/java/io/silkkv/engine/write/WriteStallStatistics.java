@@ -65,15 +65,15 @@ final class WriteStallStatistics {
   }
 
   /** The statistics so far, one for each cause; one that lasts counts up to now. */
-  List<Stall> figures() {
+  List<Stall> statistics() {
     synchronized (lock) {
       long now = nanoTime.getAsLong();
-      List<Stall> figures = new ArrayList<>();
+      List<Stall> statistics = new ArrayList<>();
       for (Stall known : ended.values()) {
         long lasting = known.cause() == current ? now - since : 0;
-        figures.add(new Stall(known.cause(), known.count(), known.nanos() + lasting));
+        statistics.add(new Stall(known.cause(), known.count(), known.nanos() + lasting));
       }
-      return List.copyOf(figures);
+      return List.copyOf(statistics);
     }
   }
 }

@@ -2,8 +2,8 @@ package io.silkkv.engine.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.compaction.Compaction.Reason;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.version.Levels;
 import org.junit.jupiter.api.Test;
 

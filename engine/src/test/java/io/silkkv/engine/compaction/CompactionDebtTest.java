@@ -2,7 +2,7 @@ package io.silkkv.engine.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
 import org.junit.jupiter.api.Test;

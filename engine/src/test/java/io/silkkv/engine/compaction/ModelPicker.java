@@ -1,9 +1,9 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.EngineStats.Written;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.version.LiveSequences;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,48 +13,48 @@ import java.util.function.Supplier;
 final class ModelPicker {
   private final ModelTree tree;
   private final CompactionOptions options;
-  private final TableRoom diskSpace;
+  private final DiskSpace diskSpace;
   private final SpaceBudget.Share share = new SpaceBudget.Share();
   private final CompactionCredit economy;
-  private final Agenda agenda;
-  private final Arrears arrears;
+  private final CompactionPicker picker;
+  private final CompactionBacklog arrears;
   private boolean wasBehind;
 
-  ModelPicker(ModelTree tree, CompactionOptions options, TableRoom diskSpace) {
+  ModelPicker(ModelTree tree, CompactionOptions options, DiskSpace diskSpace) {
     this.tree = tree;
     this.options = options;
     this.diskSpace = diskSpace;
     this.economy = new CompactionCredit(tree.levels(), 0);
-    this.agenda = new Agenda(diskSpace);
-    this.arrears = new Arrears(agenda, share);
+    this.picker = new CompactionPicker(diskSpace);
+    this.arrears = new CompactionBacklog(picker, share);
   }
 
   /** Returns whether to pick a job. */
-  boolean beat(long written, NodeWriteLoad node, SpaceBudget budget, long now) {
+  boolean tick(long written, NodeWriteLoad node, SpaceBudget budget, long now) {
     budget.report(share, tree.levels(), options);
     boolean fellBehind = share.isBehind() && !wasBehind;
     wasBehind = share.isBehind();
-    return economy.noteWrites(written, node, now) || agenda.waitsForRoom() || fellBehind;
+    return economy.noteWrites(written, node, now) || picker.waitsForSpace() || fellBehind;
   }
 
   void flushed(long written, long now) {
     economy.flushed(written, tree.levels(), now);
-    agenda.noteFlush();
+    picker.noteFlush();
   }
 
-  Arrears arrears() {
+  CompactionBacklog arrears() {
     return arrears;
   }
 
-  WriteRates.Account account(WriteRates rates, Supplier<WriteRates.Memtables> memtables) {
+  WriteController.Account account(WriteController rates, Supplier<WriteController.Memtables> memtables) {
     return rates.account(
         () ->
-            new WriteRates.Load(
-                memtables.get(), arrears.look(tree.levels(), options, false), options),
+            new WriteController.Load(
+                memtables.get(), arrears.sample(tree.levels(), options, false), options),
         share);
   }
 
-  Agenda.Step next(Lane lane, long now) {
+  CompactionPicker.Step next(JobPool pool, long now) {
     var context =
         new CompactionContext(
             tree.levels(),
@@ -66,18 +66,18 @@ final class ModelPicker {
             diskSpace.available(),
             LiveSequences.NONE,
             now);
-    return agenda.next(lane, context, options, (level, table, end) -> tree.bytesBefore(table, end));
+    return picker.next(pool, context, options, (level, table, end) -> tree.bytesBefore(table, end));
   }
 
   /**
    * @param done the part of its bytes that it has moved
    */
-  void finish(Agenda.Start job, double done, Written origins) {
-    if (done > 0 && job.candidate().goesDown()) {
+  void finish(CompactionPicker.Start job, double done, Written origins) {
+    if (done > 0 && job.candidate().leavesLevelZero()) {
       share.compactedLevelZero(origins);
     }
     economy.charge(job.candidate().job(), done);
     arrears.ended(job.candidate(), done > 0, tree.levels());
-    agenda.finish(job);
+    picker.finish(job);
   }
 }

@@ -3,9 +3,9 @@ package io.silkkv.engine.compaction;
 import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.BlobFileUsage;
 import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.LiveBlobFiles;
 import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.version.VersionEdit;
 import java.nio.ByteBuffer;
@@ -182,7 +182,7 @@ final class ModelTree {
 
   private void apply(List<VersionEdit.Removed> removed, List<VersionEdit.Added> added) {
     levels = levels.apply(VersionEdit.replace(removed, added));
-    diskBytes = levels.tableBytes() + BlobCensus.of(levels).fileBytes();
+    diskBytes = levels.tableBytes() + LiveBlobFiles.of(levels).fileBytes();
   }
 
   private static List<VersionEdit.Added> added(int level, List<TableMetadata> tables) {

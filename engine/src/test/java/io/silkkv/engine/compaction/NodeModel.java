@@ -1,18 +1,18 @@
 package io.silkkv.engine.compaction;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.EngineStats.Backlog;
 import io.silkkv.engine.api.EngineStats.WriteRate;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.compaction.ModelTree.Cell;
 import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.scheduler.EngineLoad;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.scheduler.VirtualVolume;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.TableMetadata;
-import io.silkkv.engine.volume.Space;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
+import io.silkkv.engine.volume.VolumeSpace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +44,7 @@ final class NodeModel {
   private static final int SAMPLES_PER_SECOND = 10;
   private static final int THREADS = 2;
   private static final int WRITE_BYTES = 1 << 10;
-  private static final List<Lane> POOLS = List.of(Lane.L0, Lane.BACKLOG, Lane.DEEP);
+  private static final List<JobPool> POOLS = List.of(JobPool.L0, JobPool.BACKLOG, JobPool.DEEP);
 
   /**
    * @param keysPerShard see {@link Cell}
@@ -89,7 +89,7 @@ final class NodeModel {
     final List<Long> goodput = new ArrayList<>();
 
     /** How often a write found the disk full. */
-    long refusedForRoom;
+    long refusedForSpace;
 
     long leastFreeBytes = Long.MAX_VALUE;
 
@@ -112,10 +112,10 @@ final class NodeModel {
   private final VirtualVolume volume;
   private final SpaceBudget budget = new SpaceBudget();
   private final NodeWriteLoad writes = new NodeWriteLoad();
-  private final TableRoom diskSpace;
-  private final WriteRates rates;
+  private final DiskSpace diskSpace;
+  private final WriteController rates;
   private final List<Shard> shards = new ArrayList<>();
-  private final Map<Lane, Set<Shard>> queues = new EnumMap<>(Lane.class);
+  private final Map<JobPool, Set<Shard>> queues = new EnumMap<>(JobPool.class);
   private final List<Work> running = new ArrayList<>();
   private final Set<Shard> toFlush = new LinkedHashSet<>();
   private final List<Shard> flushing = new ArrayList<>();
@@ -129,9 +129,9 @@ final class NodeModel {
   private double hotShare;
 
   private record Work(
-      Shard shard, Agenda.Start start, ModelTree.Merged merged, VirtualVolume.Transfer bytes) {
-    Lane lane() {
-      return start.candidate().lane();
+      Shard shard, CompactionPicker.Start start, ModelTree.Merged merged, VirtualVolume.Transfer bytes) {
+    JobPool pool() {
+      return start.candidate().pool();
     }
 
     double progress() {
@@ -157,10 +157,10 @@ final class NodeModel {
     this.options = setup.options;
     this.random = random;
     this.volume = new VirtualVolume(setup.volumeBytesPerSecond);
-    this.diskSpace = new TableRoom(() -> memoryUsed);
-    this.rates = new WriteRates(setup.memoryBytes, () -> memoryUsed, budget, volume::now);
-    diskSpace.watch(() -> new Space(diskBytes, freeBytes(), reserveBytes, false));
-    POOLS.forEach(lane -> queues.put(lane, new LinkedHashSet<>()));
+    this.diskSpace = new DiskSpace(() -> memoryUsed);
+    this.rates = new WriteController(setup.memoryBytes, () -> memoryUsed, budget, volume::now);
+    diskSpace.watch(() -> new VolumeSpace(diskBytes, freeBytes(), reserveBytes, false));
+    POOLS.forEach(pool -> queues.put(pool, new LinkedHashSet<>()));
     for (int i = 0; i < setup.shards; i++) {
       shards.add(new Shard(i));
     }
@@ -205,12 +205,12 @@ final class NodeModel {
           !running.isEmpty() || !flushing.isEmpty() || bytesPerSecond > setup.memoryBytes / 100.0;
       int looks = busy ? SAMPLES_PER_SECOND : 1;
       long before = result.putBytes;
-      for (int look = 0; look < looks; look++) {
+      for (int update = 0; update < looks; update++) {
         write(bytesPerSecond, 1.0 / looks);
         work(volume.now() + SECOND / looks);
       }
       result.goodput.add(result.putBytes - before);
-      beat();
+      tick();
     }
   }
 
@@ -235,7 +235,7 @@ final class NodeModel {
 
   private void write(double bytesPerSecond, double seconds) {
     boolean full = reserveBytes > 0 && freeBytes() - memoryUsed <= reserveBytes;
-    result.refusedForRoom += full ? 1 : 0;
+    result.refusedForSpace += full ? 1 : 0;
     double[] admitted = new double[shards.size()];
     for (Shard shard : shards) {
       shard.wantedBytes += shard.share() * bytesPerSecond * seconds;
@@ -258,7 +258,7 @@ final class NodeModel {
 
   private void work(long until) {
     freeMemory();
-    volume.control(shards.stream().map(Shard::look).toList(), setup.memoryBytes - memoryUsed);
+    volume.control(shards.stream().map(Shard::update).toList(), setup.memoryBytes - memoryUsed);
     do {
       startJobs();
       long before = volume.movedBytes();
@@ -268,7 +268,7 @@ final class NodeModel {
       flushing.stream().filter(shard -> shard.flush.isDone()).toList().forEach(Shard::endFlush);
       for (Work work : List.copyOf(running)) {
         boolean heldUp =
-            work.lane() == Lane.DEEP && work.bytes.nanosDelayed() >= RunningJob.STALL_NANOS;
+            work.pool() == JobPool.DEEP && work.bytes.nanosDelayed() >= RunningJob.STALL_NANOS;
         if (work.bytes.isDone() || (heldUp && !work.finished().isEmpty())) {
           end(work);
         }
@@ -296,12 +296,12 @@ final class NodeModel {
         shard.beginFlush();
       }
     }
-    for (Lane lane : POOLS) {
-      Set<Shard> queue = queues.get(lane);
+    for (JobPool pool : POOLS) {
+      Set<Shard> queue = queues.get(pool);
       while (!queue.isEmpty()
-          && running.stream().filter(work -> work.lane() == lane).count() < THREADS) {
+          && running.stream().filter(work -> work.pool() == pool).count() < THREADS) {
         Shard shard =
-            lane == Lane.DEEP
+            pool == JobPool.DEEP
                 ? queue.iterator().next()
                 : queue.stream()
                     .max(
@@ -310,24 +310,24 @@ final class NodeModel {
                                 (int) each.picker.arrears().urgency(each.tree.levels(), options)))
                     .orElseThrow();
         queue.remove(shard);
-        start(shard, shard.picker.next(lane, seconds()));
+        start(shard, shard.picker.next(pool, seconds()));
       }
     }
   }
 
-  private void start(Shard shard, Agenda.Step step) {
+  private void start(Shard shard, CompactionPicker.Step step) {
     running.stream()
         .filter(work -> step.conflicts().contains(work.start.candidate()))
         .toList()
         .forEach(this::end);
-    Agenda.Start start = step.start();
+    CompactionPicker.Start start = step.start();
     if (start != null) {
       ModelTree.Merged merged = shard.tree.merge(start.candidate().job(), start.partial().end());
       IoClass why = start.candidate().isUrgent() ? IoClass.L0 : IoClass.DEEP;
-      Arrears arrears = shard.picker.arrears();
-      Lane lane = start.candidate().lane();
+      CompactionBacklog arrears = shard.picker.arrears();
+      JobPool pool = start.candidate().pool();
       DoubleSupplier urgency =
-          () -> Arrears.urgencyOfJob(lane, arrears.urgency(shard.tree.levels(), options));
+          () -> CompactionBacklog.urgencyOfJob(pool, arrears.urgency(shard.tree.levels(), options));
       var work =
           new Work(
               shard,
@@ -336,7 +336,7 @@ final class NodeModel {
               volume.begin(why, merged.readBytes() + merged.writtenBytes(), urgency));
       running.add(work);
       arrears.started(start.candidate(), () -> (long) (work.progress() * merged.readEntries()));
-      queues.get(start.candidate().lane()).add(shard);
+      queues.get(start.candidate().pool()).add(shard);
     }
   }
 
@@ -366,10 +366,10 @@ final class NodeModel {
     return volume.now() / SECOND;
   }
 
-  private void beat() {
-    writes.beat();
+  private void tick() {
+    writes.tick();
     for (Shard shard : shards) {
-      if (shard.picker.beat(shard.writtenBytes, writes, budget, seconds())
+      if (shard.picker.tick(shard.writtenBytes, writes, budget, seconds())
           || (seconds() + shard.number) % 10 == 0) {
         shard.request();
       }
@@ -380,7 +380,7 @@ final class NodeModel {
       result.runs.accept(shard.runs());
     }
     budget.allocate(diskSpace.available(), writes.isInIdlePeriod());
-    rates.look();
+    rates.update();
     result.space.accept(space());
   }
 
@@ -391,7 +391,7 @@ final class NodeModel {
     final ModelLoad load;
     final ModelTree tree;
     final ModelPicker picker;
-    final WriteRates.Account account;
+    final WriteController.Account account;
     final Map<Integer, Long> live = new HashMap<>();
     final Deque<Memtable> waiting = new ArrayDeque<>();
     Map<Integer, Cell> active = new TreeMap<>();
@@ -441,8 +441,8 @@ final class NodeModel {
       return tree.levels().tables(0).size();
     }
 
-    private WriteRates.Memtables memtables() {
-      return new WriteRates.Memtables(
+    private WriteController.Memtables memtables() {
+      return new WriteController.Memtables(
           writtenBytes, writtenBytes, activeBytes, waitingBytes, waiting.size(), flushes);
     }
 
@@ -537,7 +537,7 @@ final class NodeModel {
       queues.values().forEach(queue -> queue.add(this));
     }
 
-    VirtualVolume.Engine look() {
+    VirtualVolume.Engine update() {
       var state =
           new EngineLoad(
               writtenBytes,

@@ -12,7 +12,7 @@ class NodeWriteLoadTest {
   private boolean after(int seconds, long rate) {
     for (int i = 0; i < seconds; i++) {
       node.report(rate);
-      node.beat();
+      node.tick();
     }
     return node.isInPeak();
   }

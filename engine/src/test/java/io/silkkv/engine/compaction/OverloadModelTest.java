@@ -2,9 +2,9 @@ package io.silkkv.engine.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.compaction.ModelLoad.Keys;
 import io.silkkv.engine.compaction.NodeModel.Result;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
@@ -43,7 +43,7 @@ class OverloadModelTest {
         .set(EngineOption.LEVEL_BASE_BYTES, baseBytes);
   }
 
-  /** The three shards of docs/benchmarks.md, after a load of half their capacity. */
+  /** The three shards of docs/reference/benchmarks.md, after a load of half their capacity. */
   private NodeModel slice() {
     EngineOptions options = options(5 * MIB / 16, 16 * MIB).build();
     var setup = new NodeModel.Setup(options, Keys.UNIFORM, 3, 16 * MIB, 400, 6 * MIB, SLICE_VOLUME);
@@ -56,7 +56,7 @@ class OverloadModelTest {
   private static void assertWritesGoOn(Result result, String load) {
     assertThat(result.longestGap).as("seconds without a write: " + load).isLessThan(1);
     assertThat(result.secondsStopped).as("seconds of a write stall: " + load).isZero();
-    assertThat(result.refusedForRoom).as("refusals of a full disk: " + load).isZero();
+    assertThat(result.refusedForSpace).as("refusals of a full disk: " + load).isZero();
   }
 
   @Test

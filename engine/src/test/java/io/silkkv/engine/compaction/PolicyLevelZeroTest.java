@@ -2,13 +2,13 @@ package io.silkkv.engine.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.compaction.Compaction.Reason;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.TableMetadata;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -253,7 +253,7 @@ class PolicyLevelZeroTest {
       tree.table(0, "a", "z", 30 << 20);
     }
     List<Candidate> due = CompactionPolicy.rank(now(), tiered);
-    assertThat(due).extracting(Candidate::lane).containsExactly(Lane.L0, Lane.BACKLOG);
+    assertThat(due).extracting(Candidate::pool).containsExactly(JobPool.L0, JobPool.BACKLOG);
 
     for (int i = 0; i < 12; i++) {
       tree.table(0, "a", "z", 30 << 20);
@@ -261,7 +261,7 @@ class PolicyLevelZeroTest {
 
     assertThat(CompactionPolicy.rank(now().with(due.subList(1, 2), Set.of()), tiered))
         .singleElement()
-        .returns(Lane.L0, Candidate::lane)
+        .returns(JobPool.L0, Candidate::pool)
         .returns(0, merge -> merge.job().outputLevel());
   }
 
@@ -334,7 +334,7 @@ class PolicyLevelZeroTest {
 
     Candidate first = CompactionPolicy.rank(now(), tiered).get(0);
 
-    assertThat(first.lane()).isEqualTo(Lane.L0);
+    assertThat(first.pool()).isEqualTo(JobPool.L0);
     assertThat(first.job().outputLevel()).isZero();
   }
 
@@ -388,10 +388,10 @@ class PolicyLevelZeroTest {
     for (String key : List.of("a", "b", "c", "d")) {
       tree.table(0, key, key + "z", 10 << 20);
     }
-    Agenda agenda = new Agenda(new TableRoom(() -> 0));
+    CompactionPicker picker = new CompactionPicker(new DiskSpace(() -> 0));
 
     long started =
-        Stream.generate(() -> agenda.next(Lane.L0, now(), set, (level, table, end) -> 0))
+        Stream.generate(() -> picker.next(JobPool.L0, now(), set, (level, table, end) -> 0))
             .limit(3)
             .filter(step -> step.start() != null)
             .count();
@@ -402,7 +402,7 @@ class PolicyLevelZeroTest {
   @ParameterizedTest
   @CsvSource({"PEAK, DEEP", "IDLE_PERIOD, L0"})
   void runsThatTheNextPeakWouldMergeWaitForNoDeepThreadInAValley(
-      CompactionContext.Load load, Lane lane) {
+      CompactionContext.Load load, JobPool pool) {
     tree.table(6, "a", "z", 500L << 20);
     for (int i = 0; i < 8; i++) {
       tree.table(0, "a", "z", 2 << 20);
@@ -411,7 +411,7 @@ class PolicyLevelZeroTest {
 
     assertThat(CompactionPolicy.rank(now, EngineOptions.DEFAULTS))
         .singleElement()
-        .returns(lane, Candidate::lane);
+        .returns(pool, Candidate::pool);
   }
 
   /** A node whose budget has space for all runs. */
@@ -424,7 +424,7 @@ class PolicyLevelZeroTest {
         Set.of(),
         CompactionContext.TableFlags.NONE,
         thresholds,
-        TableRoom.Available.AMPLE,
+        DiskSpace.Available.AMPLE,
         LiveSequences.NONE,
         0);
   }

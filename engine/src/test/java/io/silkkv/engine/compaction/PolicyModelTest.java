@@ -2,9 +2,9 @@ package io.silkkv.engine.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.compaction.ModelLoad.Keys;
 import io.silkkv.engine.compaction.NodeModel.Result;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
@@ -211,7 +211,7 @@ class PolicyModelTest {
     node.run(120, 600_000);
 
     Result result = node.takeResult();
-    assertThat(result.refusedForRoom).isZero();
+    assertThat(result.refusedForSpace).isZero();
     assertThat(result.putBytes).isGreaterThan(12 * MIB);
   }
 
@@ -292,7 +292,7 @@ class PolicyModelTest {
         .isLessThan(real(0, 1, 100L << 10, 32).moved() * 1.05);
   }
 
-  /** Prints the table of docs/sizing.md. */
+  /** Prints the table of docs/operate/sizing.md. */
   @Test
   @Tag("soak")
   void runsSaveBytesInShardsOfRealSizes() {

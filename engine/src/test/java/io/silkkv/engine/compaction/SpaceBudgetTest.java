@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.version.Levels;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ class SpaceBudgetTest {
   private final SpaceBudget.Share share = new SpaceBudget.Share();
 
   /** The jobs that take runs of so many bytes down. */
-  private List<Candidate> leavingLevelZero(long runBytes, TableRoom.Available diskSpace) {
+  private List<Candidate> leavingLevelZero(long runBytes, DiskSpace.Available diskSpace) {
     Tree tree = new Tree().filled(Levels.LAST, 10);
     for (int run = 0; run < 4; run++) {
       tree.table(0, "0000", "9999", runBytes / 4);
@@ -39,11 +39,11 @@ class SpaceBudgetTest {
             diskSpace,
             rest.live(),
             0);
-    return CompactionPolicy.rank(now, OPTIONS).stream().filter(Candidate::goesDown).toList();
+    return CompactionPolicy.rank(now, OPTIONS).stream().filter(Candidate::leavesLevelZero).toList();
   }
 
   private List<Candidate> leavingLevelZero(long runBytes) {
-    return leavingLevelZero(runBytes, TableRoom.Available.AMPLE);
+    return leavingLevelZero(runBytes, DiskSpace.Available.AMPLE);
   }
 
   @Test
@@ -67,6 +67,6 @@ class SpaceBudgetTest {
   @Test
   void onASmallDiskTheyDoNotWait() {
     share.compactedLevelZero(NEW_KEYS);
-    assertThat(leavingLevelZero(700, new TableRoom.Available(1_000, 2_000, 0, 2_000))).hasSize(1);
+    assertThat(leavingLevelZero(700, new DiskSpace.Available(1_000, 2_000, 0, 2_000))).hasSize(1);
   }
 }

@@ -1,14 +1,14 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.Values;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.version.VersionEdit;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +123,7 @@ final class Tree {
         Set.of(),
         new CompactionContext.TableFlags(damaged, Set.of(), Set.of(), Set.of(), Set.of(), Map.of()),
         new CompactionContext.Thresholds(load, SpaceBudget.EAGER_RATIO, endless, false, endless),
-        TableRoom.Available.AMPLE,
+        DiskSpace.Available.AMPLE,
         live,
         nowSeconds);
   }
@@ -136,7 +136,7 @@ final class Tree {
   static CompactionContext running(CompactionContext now, Compaction... jobs) {
     List<Candidate> running = new ArrayList<>(now.running());
     for (Compaction job : jobs) {
-      running.add(new Candidate(job, job.level() == 0 ? Lane.L0 : Lane.DEEP, 1));
+      running.add(new Candidate(job, job.level() == 0 ? JobPool.L0 : JobPool.DEEP, 1));
     }
     return now.with(running, now.noSpace());
   }

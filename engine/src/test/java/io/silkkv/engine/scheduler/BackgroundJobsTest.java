@@ -17,13 +17,13 @@ class BackgroundJobsTest {
   void requestsBeforeARunAreOneRun() {
     BackgroundJobs jobs = BackgroundJobs.manual();
     AtomicInteger runs = new AtomicInteger();
-    BackgroundJobs.Slot slot = jobs.slot(Lane.FLUSH, runs::incrementAndGet);
+    BackgroundJobs.Slot slot = jobs.slot(JobPool.FLUSH, runs::incrementAndGet);
     slot.request();
     slot.request();
-    assertThat(jobs.waiting(Lane.FLUSH)).isEqualTo(1);
+    assertThat(jobs.waiting(JobPool.FLUSH)).isEqualTo(1);
     jobs.runAll();
     assertThat(runs).hasValue(1);
-    assertThat(jobs.runOne(Lane.FLUSH)).isFalse();
+    assertThat(jobs.runOne(JobPool.FLUSH)).isFalse();
   }
 
   @Test
@@ -33,7 +33,7 @@ class BackgroundJobsTest {
       AtomicReference<BackgroundJobs.Slot> slot = new AtomicReference<>();
       slot.set(
           jobs.slot(
-              Lane.DEEP,
+              JobPool.DEEP,
               () -> {
                 if (runs.incrementAndGet() < 3) {
                   slot.get().request();
@@ -55,7 +55,7 @@ class BackgroundJobsTest {
       int mine = slots.size();
       slots.add(
           jobs.slot(
-              Lane.FLUSH,
+              JobPool.FLUSH,
               () -> {
                 order.add(name);
                 if (order.size() < 5) {
@@ -72,11 +72,11 @@ class BackgroundJobsTest {
   void theMostUrgentSlotGoesFirstAndTheOthersAreNotForgotten() {
     BackgroundJobs jobs = BackgroundJobs.manual();
     List<String> order = new ArrayList<>();
-    BackgroundJobs.Slot cold = jobs.slot(Lane.L0, () -> order.add("cold"), () -> 1);
+    BackgroundJobs.Slot cold = jobs.slot(JobPool.L0, () -> order.add("cold"), () -> 1);
     List<BackgroundJobs.Slot> hot = new ArrayList<>();
     hot.add(
         jobs.slot(
-            Lane.L0,
+            JobPool.L0,
             () -> {
               order.add("hot");
               hot.get(0).request();
@@ -85,7 +85,7 @@ class BackgroundJobsTest {
     cold.request();
     hot.get(0).request();
     for (int i = 0; i < 20; i++) {
-      assertThat(jobs.runOne(Lane.L0)).isTrue();
+      assertThat(jobs.runOne(JobPool.L0)).isTrue();
     }
     assertThat(order).startsWith("hot", "hot").containsOnlyOnce("cold");
   }
@@ -97,13 +97,13 @@ class BackgroundJobsTest {
       CountDownLatch merged = new CountDownLatch(1);
       BackgroundJobs.Slot deep =
           jobs.slot(
-              Lane.DEEP,
+              JobPool.DEEP,
               () -> {
                 await(flushed);
                 merged.countDown();
               });
       deep.request();
-      jobs.slot(Lane.FLUSH, flushed::countDown).request();
+      jobs.slot(JobPool.FLUSH, flushed::countDown).request();
       assertThat(merged.await(5, TimeUnit.MINUTES)).isTrue();
     }
   }
@@ -117,7 +117,7 @@ class BackgroundJobsTest {
       AtomicInteger runs = new AtomicInteger();
       BackgroundJobs.Slot slot =
           jobs.slot(
-              Lane.L0,
+              JobPool.L0,
               () -> {
                 runs.incrementAndGet();
                 started.countDown();
@@ -141,7 +141,7 @@ class BackgroundJobsTest {
       int runsBefore = runs.get();
       slot.request();
       assertThat(runs).hasValue(runsBefore);
-      assertThat(jobs.waiting(Lane.L0)).isZero();
+      assertThat(jobs.waiting(JobPool.L0)).isZero();
     }
   }
 
@@ -152,7 +152,7 @@ class BackgroundJobsTest {
       AtomicReference<BackgroundJobs.Slot> slot = new AtomicReference<>();
       slot.set(
           jobs.slot(
-              Lane.NOTICE,
+              JobPool.NOTICE,
               () -> {
                 slot.get().close();
                 done.countDown();
@@ -167,12 +167,12 @@ class BackgroundJobsTest {
     try (BackgroundJobs jobs = BackgroundJobs.threads(1)) {
       CountDownLatch done = new CountDownLatch(1);
       jobs.slot(
-              Lane.CLEANUP,
+              JobPool.CLEANUP,
               () -> {
                 throw new IllegalStateException("expected by the test");
               })
           .request();
-      jobs.slot(Lane.CLEANUP, done::countDown).request();
+      jobs.slot(JobPool.CLEANUP, done::countDown).request();
       await(done);
     }
   }
@@ -181,7 +181,7 @@ class BackgroundJobsTest {
   void closeDropsWhatIsQueued() {
     BackgroundJobs jobs = BackgroundJobs.manual();
     AtomicInteger runs = new AtomicInteger();
-    BackgroundJobs.Slot slot = jobs.slot(Lane.FLUSH, runs::incrementAndGet);
+    BackgroundJobs.Slot slot = jobs.slot(JobPool.FLUSH, runs::incrementAndGet);
     slot.request();
     jobs.close();
     jobs.runAll();

@@ -3,14 +3,14 @@ package io.silkkv.engine.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
+import io.silkkv.engine.options.IoPolicy;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
 import io.silkkv.engine.scheduler.BandwidthController.Needs;
 import io.silkkv.engine.scheduler.BandwidthController.Sample;
 import io.silkkv.engine.scheduler.BandwidthController.Verdicts;
-import io.silkkv.engine.scheduler.VolumeShare.Verdict;
+import io.silkkv.engine.scheduler.CapacityEstimator.Verdict;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,18 +43,18 @@ class BandwidthControllerTest {
   }
 
   /** Goes through some samples at a client rate in bytes per second. */
-  private Allotment run(int samples, long clientRate) {
-    Allotment now = look();
+  private IoAllocation run(int samples, long clientRate) {
+    IoAllocation now = sample();
     for (int i = 0; i < samples; i++) {
       time += TICK;
       clientBytes += clientRate / 100;
-      now = look();
+      now = sample();
     }
     return now;
   }
 
-  private Allotment look() {
-    return controller.look(
+  private IoAllocation sample() {
+    return controller.sample(
         new Sample(
             time,
             RequestShare.Totals.NONE,
@@ -69,11 +69,11 @@ class BandwidthControllerTest {
   @Test
   void aTrimHasItsReserveInAPeakWithoutSpareCpu() {
     cores = 0.1;
-    Allotment before = run(20, 190 * MB);
+    IoAllocation before = run(20, 190 * MB);
     assertThat(before.l0Floor()).isEqualTo(5 * MB);
 
     trimming = true;
-    Allotment during = run(1, 190 * MB);
+    IoAllocation during = run(1, 190 * MB);
     assertThat(during.l0Floor()).isEqualTo(25 * MB);
     assertThat(during.internal().total()).isEqualTo(during.flushFloor() + during.l0Floor());
   }
@@ -81,7 +81,7 @@ class BandwidthControllerTest {
   @Test
   void internalWorkGetsWhatClientsLeave() {
     assertThat(run(20, 0).internal().total()).isEqualTo(195 * MB);
-    Allotment busy = run(20, 100 * MB);
+    IoAllocation busy = run(20, 100 * MB);
     assertThat(busy.clientRate()).isCloseTo(100 * MB, within(MB));
     assertThat(busy.internal().total()).isCloseTo(95 * MB, within(MB));
     assertThat(busy.deepPaused()).isFalse();
@@ -90,7 +90,7 @@ class BandwidthControllerTest {
   @Test
   void aPeakActsWithinOneSample() {
     run(20, 20 * MB);
-    Allotment peak = run(1, 190 * MB);
+    IoAllocation peak = run(1, 190 * MB);
     assertThat(peak.internal().total()).isEqualTo(20 * MB);
     assertThat(peak.deepPaused()).isTrue();
   }
@@ -98,7 +98,7 @@ class BandwidthControllerTest {
   @Test
   void theEndOfAPeakActsWithinTheWindow() {
     run(50, 190 * MB);
-    Allotment idlePeriod = run(VolumeShare.WINDOW, 0);
+    IoAllocation idlePeriod = run(CapacityEstimator.WINDOW, 0);
     assertThat(idlePeriod.internal().total()).isEqualTo(195 * MB);
     assertThat(idlePeriod.deepPaused()).isFalse();
   }
@@ -161,7 +161,7 @@ class BandwidthControllerTest {
   void replicationCountsByItsWeight() {
     for (double weight : new double[] {0, 0.5, 1}) {
       controller = new BandwidthController(with(weight, SilkOptions.Parts.ALL), 2);
-      Allotment now = look();
+      IoAllocation now = sample();
       for (int i = 0; i < 20; i++) {
         replicationBytes += MB;
         now = run(1, 0);
@@ -175,12 +175,12 @@ class BandwidthControllerTest {
   void theFloorIsWhatFlushesAndLevelZeroNeed() {
     flushNeed = 15 * MB;
     l0Need = 45 * MB;
-    Allotment busy = run(20, 180 * MB);
+    IoAllocation busy = run(20, 180 * MB);
     assertThat(busy.flushFloor()).isEqualTo(15 * MB);
     assertThat(busy.l0Floor()).isEqualTo(45 * MB);
     assertThat(busy.internal().total()).isEqualTo(60 * MB);
     assertThat(busy.deepPaused()).isTrue();
-    Allotment calm = run(20, 100 * MB);
+    IoAllocation calm = run(20, 100 * MB);
     assertThat(calm.internal().total()).isCloseTo(95 * MB, within(MB));
     assertThat(calm.deepPaused()).isFalse();
   }
@@ -189,7 +189,7 @@ class BandwidthControllerTest {
   void floorsNeverTakeTheWholeVolume() {
     flushNeed = 1e18;
     l0Need = 1e18;
-    Allotment now = run(20, 100 * MB);
+    IoAllocation now = run(20, 100 * MB);
     assertThat(now.flushFloor()).isEqualTo(90 * MB);
     assertThat(now.l0Floor()).isEqualTo(90 * MB);
     flushNeed = 30 * MB;
@@ -207,11 +207,11 @@ class BandwidthControllerTest {
   }
 
   private long floorsBesideLogs(long bytesPerSecond) {
-    Allotment now = look();
+    IoAllocation now = sample();
     for (int i = 0; i < 20; i++) {
       time += TICK;
       writtenBytes += bytesPerSecond / 100;
-      now = look();
+      now = sample();
     }
     return now.flushFloor() + now.l0Floor();
   }
@@ -229,7 +229,7 @@ class BandwidthControllerTest {
   void bandwidthAloneNeverPauses() {
     controller = new BandwidthController(with(1, SilkOptions.Parts.BANDWIDTH_ONLY), 2);
     flushNeed = 100 * MB;
-    Allotment busy = run(20, 190 * MB);
+    IoAllocation busy = run(20, 190 * MB);
     assertThat(busy.internal().total()).isEqualTo(20 * MB);
     assertThat(busy.deepPaused()).isFalse();
   }
@@ -237,7 +237,7 @@ class BandwidthControllerTest {
   @Test
   void prioritiesAloneKeepTheRate() {
     controller = new BandwidthController(with(1, SilkOptions.Parts.PRIORITIES_ONLY), 2);
-    Allotment busy = run(20, 190 * MB);
+    IoAllocation busy = run(20, 190 * MB);
     assertThat(busy.internal().total()).isEqualTo(T);
     assertThat(busy.deepPaused()).isFalse();
   }
@@ -260,10 +260,10 @@ class BandwidthControllerTest {
   @Test
   void eachDirectionHasItsOwnBound() {
     separate();
-    Allotment.Rates calm = run(20, 0).internal();
-    assertThat(calm).isEqualTo(new Allotment.Rates(380 * MB, 190 * MB, 190 * MB));
+    IoAllocation.Rates calm = run(20, 0).internal();
+    assertThat(calm).isEqualTo(new IoAllocation.Rates(380 * MB, 190 * MB, 190 * MB));
     // Clients that read take nothing from what may be written.
-    Allotment.Rates busy = run(20, 150 * MB).internal();
+    IoAllocation.Rates busy = run(20, 150 * MB).internal();
     assertThat(busy.reads()).isCloseTo(40 * MB, within(MB));
     assertThat(busy.writes()).isEqualTo(190 * MB);
     assertThat(controller.current().deepPaused()).isFalse();
@@ -292,7 +292,7 @@ class BandwidthControllerTest {
       var unused = run(1, 0);
     }
 
-    assertThat(run(VolumeShare.WINDOW, 0).flushFloor()).isLessThan(115 * MB);
+    assertThat(run(CapacityEstimator.WINDOW, 0).flushFloor()).isLessThan(115 * MB);
   }
 
   @Test
@@ -300,7 +300,7 @@ class BandwidthControllerTest {
     separate();
     flushNeed = 100 * MB;
     l0Need = 40 * MB;
-    Allotment.Rates full = run(20, 195 * MB).internal();
+    IoAllocation.Rates full = run(20, 195 * MB).internal();
     assertThat(full.reads()).isEqualTo(20 * MB);
     assertThat(full.writes()).isEqualTo(190 * MB);
   }
@@ -310,7 +310,7 @@ class BandwidthControllerTest {
     run(20, 0);
     // Full speed inside, and clients begin with 100 MB/s: 0.95 MB wait in the volume at the end.
     ownWritten += 195 * MB / 100;
-    Allotment first = run(1, 100 * MB);
+    IoAllocation first = run(1, 100 * MB);
     assertThat(first.internal().total()).isCloseTo(76 * MB, within(MB));
     for (int i = 0; i < 20; i++) {
       ownWritten += controller.current().internal().total() / 100;
@@ -320,14 +320,14 @@ class BandwidthControllerTest {
   }
 
   /** Internal work moves what it may, but the volume carries no more than so much. */
-  private Allotment runOn(long volume, int samples, long clientRate) {
+  private IoAllocation runOn(long volume, int samples, long clientRate) {
     for (int i = 0; i < samples; i++) {
       long wanted = controller.current().internal().total();
       long own = Math.min(wanted, volume - clientRate);
       ownRead += own / 200;
       ownWritten += own / 200;
-      if (i % VolumeShare.WINDOW == VolumeShare.WINDOW - 1) {
-        Verdict verdict = wanted + clientRate > volume ? Verdict.CONGESTED : Verdict.CALM;
+      if (i % CapacityEstimator.WINDOW == CapacityEstimator.WINDOW - 1) {
+        Verdict verdict = wanted + clientRate > volume ? Verdict.CONGESTED : Verdict.CLEAR;
         verdicts = new Verdicts(verdict, verdict);
       }
       run(1, clientRate);
@@ -340,7 +340,7 @@ class BandwidthControllerTest {
   void aBudgetThatIsTooHighIsCutToWhatTheVolumeCarries() {
     assertThat(runOn(T / 2, 21, 40 * MB).internal().total()).isBetween(35 * MB, 60 * MB);
     for (int i = 0; i < 100; i++) {
-      Allotment now = runOn(T / 2, 100, 40 * MB);
+      IoAllocation now = runOn(T / 2, 100, 40 * MB);
       assertThat(now.trustedRate()).as("second %d", i).isBetween(T * 42 / 100, T * 60 / 100);
       assertThat(now.internal().total()).isBetween(35 * MB, 65 * MB);
     }
@@ -360,7 +360,7 @@ class BandwidthControllerTest {
                 true,
                 SilkOptions.Parts.ALL),
             2);
-    Allotment idle = runOn(T * 28 / 100, 52, 0);
+    IoAllocation idle = runOn(T * 28 / 100, 52, 0);
     assertThat(idle.internal().total()).as("the floor").isEqualTo(60 * MB);
     assertThat(idle.deepPaused()).isFalse();
     assertThat(run(1, 20 * MB).deepPaused()).isTrue();
@@ -387,7 +387,7 @@ class BandwidthControllerTest {
   void whatClientsAndFloorsNeedIsBelievedAtOnce() {
     flushNeed = 120 * MB;
     l0Need = 100 * MB;
-    Allotment now = runOn(10 * T, 100, 300 * MB);
+    IoAllocation now = runOn(10 * T, 100, 300 * MB);
     assertThat(now.flushFloor()).isEqualTo(120 * MB);
     assertThat(now.l0Floor()).isEqualTo(100 * MB);
   }
@@ -423,8 +423,8 @@ class BandwidthControllerTest {
 
   @Test
   void twoSamplesAtTheSameTimeChangeNothing() {
-    Allotment before = run(20, 50 * MB);
+    IoAllocation before = run(20, 50 * MB);
     clientBytes += Long.MAX_VALUE / 4;
-    assertThat(look()).isEqualTo(before);
+    assertThat(sample()).isEqualTo(before);
   }
 }

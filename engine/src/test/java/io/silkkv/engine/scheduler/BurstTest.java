@@ -2,7 +2,7 @@ package io.silkkv.engine.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.IoStatistics;
 import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.setting.SilkSettings;
@@ -36,14 +36,14 @@ class BurstTest {
   }
 
   /** Logs entries of so many bytes a second, in 2,000 fsyncs. */
-  private IoFigures run(int seconds, long rate) {
-    for (int look = 0; look < seconds * 100; look++) {
+  private IoStatistics run(int seconds, long rate) {
+    for (int sample = 0; sample < seconds * 100; sample++) {
       now += 10_000_000;
       logSyncs += 20;
       logBytes += rate / 100 + 20 * PAGE;
-      control.look();
+      control.sample();
     }
-    return control.figures("silk");
+    return control.statistics("silk");
   }
 
   @Test

@@ -162,7 +162,7 @@ class CgroupCpuTest {
       double idleSeconds = (clock.idle().getAsLong() - before) / 1e9;
 
       assertThat(idleSeconds).isBetween(45.0, 49.75);
-      assertThat(new CpuShare(clock, 1).look(0, 0)).isEqualTo(0.45);
+      assertThat(new CpuShare(clock, 1).sample(0, 0)).isEqualTo(0.45);
       assertThat(CpuClock.currentLimit().getAsDouble()).isEqualTo(0.5);
     }
   }

@@ -3,7 +3,7 @@ package io.silkkv.engine.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.io.IoCounters.Direction;
-import io.silkkv.engine.scheduler.VolumeShare.Verdict;
+import io.silkkv.engine.scheduler.CapacityEstimator.Verdict;
 import org.junit.jupiter.api.Test;
 
 class CongestionDetectorTest {
@@ -13,7 +13,7 @@ class CongestionDetectorTest {
   private long now;
 
   CongestionDetectorTest() {
-    assertThat(watch.look(Direction.READ, now)).isEqualTo(Verdict.UNKNOWN);
+    assertThat(watch.sample(Direction.READ, now)).isEqualTo(Verdict.UNKNOWN);
   }
 
   /** A window with so many requests of each kind. */
@@ -25,22 +25,22 @@ class CongestionDetectorTest {
       watch.moved(Direction.READ, othersNanos);
     }
     now += 100 * MILLI;
-    return watch.look(Direction.READ, now);
+    return watch.sample(Direction.READ, now);
   }
 
   @Test
   void oneSlowRequestInTenIsCongestion() {
-    assertThat(window(100, MILLI / 10, 0, 0)).isEqualTo(Verdict.CALM);
-    assertThat(window(91, MILLI / 10, 9, 20 * MILLI)).isEqualTo(Verdict.CALM);
+    assertThat(window(100, MILLI / 10, 0, 0)).isEqualTo(Verdict.CLEAR);
+    assertThat(window(91, MILLI / 10, 9, 20 * MILLI)).isEqualTo(Verdict.CLEAR);
     assertThat(window(80, MILLI / 10, 20, 20 * MILLI)).isEqualTo(Verdict.CONGESTED);
-    assertThat(watch.look(Direction.WRITE, now)).isEqualTo(Verdict.UNKNOWN);
+    assertThat(watch.sample(Direction.WRITE, now)).isEqualTo(Verdict.UNKNOWN);
   }
 
   /** A volume that lets nobody through for the last fifth of each tenth of a second. */
   @Test
   void fewSlowRequestsAreCongestionWhenAllStandStillMeanwhile() {
     for (int i = 0; i < 9; i++) {
-      assertThat(window(1500, MILLI / 10, 11, 20 * MILLI)).isEqualTo(Verdict.CALM);
+      assertThat(window(1500, MILLI / 10, 11, 20 * MILLI)).isEqualTo(Verdict.CLEAR);
     }
     assertThat(window(1500, MILLI / 10, 11, 20 * MILLI)).isEqualTo(Verdict.CONGESTED);
   }
@@ -48,7 +48,7 @@ class CongestionDetectorTest {
   @Test
   void pausesOfTheProcessAreNotCongestion() {
     for (int i = 0; i < 30; i++) {
-      assertThat(window(1500, MILLI / 10, i % 5 == 0 ? 11 : 0, 20 * MILLI)).isEqualTo(Verdict.CALM);
+      assertThat(window(1500, MILLI / 10, i % 5 == 0 ? 11 : 0, 20 * MILLI)).isEqualTo(Verdict.CLEAR);
     }
   }
 
@@ -58,7 +58,7 @@ class CongestionDetectorTest {
     for (int i = 0; i < 3; i++) {
       window(50, 12 * MILLI, 0, 0);
     }
-    assertThat(window(50, 14 * MILLI, 0, 0)).isEqualTo(Verdict.CALM);
+    assertThat(window(50, 14 * MILLI, 0, 0)).isEqualTo(Verdict.CLEAR);
     assertThat(window(50, 80 * MILLI, 0, 0)).isEqualTo(Verdict.CONGESTED);
   }
 
@@ -75,7 +75,7 @@ class CongestionDetectorTest {
   void aClockThatJumpsBeginsAnew() {
     window(100, MILLI, 0, 0);
     now -= 10_000 * MILLI;
-    assertThat(watch.look(Direction.READ, now)).isEqualTo(Verdict.UNKNOWN);
-    assertThat(window(100, MILLI, 0, 0)).isEqualTo(Verdict.CALM);
+    assertThat(watch.sample(Direction.READ, now)).isEqualTo(Verdict.UNKNOWN);
+    assertThat(window(100, MILLI, 0, 0)).isEqualTo(Verdict.CLEAR);
   }
 }

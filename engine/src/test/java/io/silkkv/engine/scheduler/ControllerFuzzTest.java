@@ -9,7 +9,7 @@ import io.silkkv.engine.scheduler.BandwidthController.Moved;
 import io.silkkv.engine.scheduler.BandwidthController.Needs;
 import io.silkkv.engine.scheduler.BandwidthController.Sample;
 import io.silkkv.engine.scheduler.BandwidthController.Verdicts;
-import io.silkkv.engine.scheduler.VolumeShare.Verdict;
+import io.silkkv.engine.scheduler.CapacityEstimator.Verdict;
 import io.silkkv.engine.setting.SilkSettings;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.List;
@@ -47,7 +47,7 @@ class ControllerFuzzTest {
         EngineLoad load =
             new EngineLoad(
                 any(random), any(random), any(random), anyDouble(random), any(random), false, 1);
-        demand.look(load, any(random), any(random), Math.abs(anyDouble(random)), time);
+        demand.sample(load, any(random), any(random), Math.abs(anyDouble(random)), time);
         check(options, demand, controller, anySample(random, time, demand));
       }
       if (!learns) {
@@ -127,7 +127,7 @@ class ControllerFuzzTest {
       SilkOptions options, EngineDemand demand, BandwidthController controller, Sample sample) {
     assertThat(demand.flushNeed()).isBetween(0.0, 1e15);
     assertThat(demand.l0Need()).isBetween(0.0, 1e15);
-    Allotment now = controller.look(sample);
+    IoAllocation now = controller.sample(sample);
     // A volume that has shown to carry more gets a higher estimate, but not without bound.
     long trust = options.learns() ? 16 : 1;
     long device = options.deviceBytesPerSecond() * trust;
@@ -157,9 +157,9 @@ class ControllerFuzzTest {
       read += perTick / 2;
       written += perTick / 2;
 
-      demand.look(new EngineLoad(0, 0, 64 * MB, 0, 0, false, 1), 0, 0, 4, time);
+      demand.sample(new EngineLoad(0, 0, 64 * MB, 0, 0, false, 1), 0, 0, 4, time);
       Needs needs = new Needs(demand.flushNeed(), demand.l0Need(), demand.dueBytes(), false);
-      controller.look(
+      controller.sample(
           new Sample(
               time,
               RequestShare.Totals.NONE,
@@ -170,7 +170,7 @@ class ControllerFuzzTest {
               needs,
               Verdicts.UNKNOWN));
     }
-    Allotment calm = controller.current();
+    IoAllocation calm = controller.current();
     assertThat((double) calm.clientRate())
         .isCloseTo(options.deviceBytesPerSecond() / 4.0, within(400.0));
     if (options.parts() != SilkOptions.Parts.PRIORITIES_ONLY) {

@@ -45,7 +45,7 @@ class CpuShareTest {
         busy += node.clientCores + node.cores;
       }
       idle += Math.max(0, limit - busy) * TICK;
-      nodes.forEach(node -> node.cores = node.share.look(now, node.calls));
+      nodes.forEach(node -> node.cores = node.share.sample(now, node.calls));
     }
   }
 
@@ -120,7 +120,7 @@ class CpuShareTest {
     CpuShare share = new CpuShare(new CpuClock(() -> now / 2 / TICK * TICK, () -> 0), 2);
     List<Double> shares = new ArrayList<>();
     for (; now < 100 * TICK; now += TICK) {
-      shares.add(share.look(now, 0));
+      shares.add(share.sample(now, 0));
     }
     assertThat(shares.subList(10, 100)).containsOnly(1.3);
   }

@@ -18,7 +18,7 @@ class EngineDemandTest {
     for (int i = 0; i < seconds * 100; i++) {
       time += TICK;
       written += rate / 100;
-      demand.look(new EngineLoad(written, unflushed, room, l0Fill, 0, false, 1), 0, 0, 4, time);
+      demand.sample(new EngineLoad(written, unflushed, room, l0Fill, 0, false, 1), 0, 0, 4, time);
     }
   }
 
@@ -40,16 +40,16 @@ class EngineDemandTest {
   @Test
   void whatTheFlushHasMovedIsNotNeededAnyMore() {
     run(5, 8 * MB, 64 * MB, 64 * MB, 0);
-    demand.look(new EngineLoad(written, 64 * MB, 32 * MB, 0, 0, false, 1), 48 * MB, 0, 4, time + 1);
+    demand.sample(new EngineLoad(written, 64 * MB, 32 * MB, 0, 0, false, 1), 48 * MB, 0, 4, time + 1);
     assertThat(demand.flushNeed()).isCloseTo(5.0 * MB, within(0.1 * MB));
   }
 
   @Test
   void whatIsDueIsTheDebtOrWhatJobsHaveBegun() {
     EngineLoad load = new EngineLoad(0, 64 * MB, 64 * MB, 0, 100 * MB, false, 1);
-    demand.look(load, 0, 50 * MB, 4, time);
+    demand.sample(load, 0, 50 * MB, 4, time);
     assertThat(demand.dueBytes()).as("debt is read and written").isEqualTo(200.0 * MB);
-    demand.look(load, 0, 900 * MB, 4, time);
+    demand.sample(load, 0, 900 * MB, 4, time);
     assertThat(demand.dueBytes()).as("a job that pays no debt").isEqualTo(900.0 * MB);
   }
 
@@ -83,7 +83,7 @@ class EngineDemandTest {
   @Test
   void floorsCountBytesAfterCompression() {
     run(5, 8 * MB, 64 * MB, 64 * MB, 0.5);
-    demand.look(new EngineLoad(written, 64 * MB, 64 * MB, 0.5, 0, false, 0.5), 0, 0, 4, time + 1);
+    demand.sample(new EngineLoad(written, 64 * MB, 64 * MB, 0.5, 0, false, 0.5), 0, 0, 4, time + 1);
     assertThat(demand.flushNeed()).isCloseTo(5.0 * MB, within(0.1 * MB));
     assertThat(demand.l0Need()).isCloseTo(16.0 * MB, within(0.4 * MB));
   }

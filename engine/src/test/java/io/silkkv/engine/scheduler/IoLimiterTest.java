@@ -35,8 +35,8 @@ class IoLimiterTest {
   }
 
   private int waiting(IoClass why) {
-    return limiter.figures().stream()
-        .filter(figures -> figures.why() == why)
+    return limiter.statistics().stream()
+        .filter(statistics -> statistics.why() == why)
         .findFirst()
         .orElseThrow()
         .waiting();
@@ -51,15 +51,15 @@ class IoLimiterTest {
     now.addAndGet(1_000_000);
     limiter.wakeStopped();
     deep.join();
-    assertThat(limiter.figures())
-        .filteredOn(figures -> figures.why() == IoClass.DEEP)
+    assertThat(limiter.statistics())
+        .filteredOn(statistics -> statistics.why() == IoClass.DEEP)
         .singleElement()
         .satisfies(
-            figures -> {
-              assertThat(figures.requests()).isEqualTo(1);
-              assertThat(figures.bytes()).isEqualTo(IoRequest.USUAL_BYTES);
-              assertThat(figures.waits()).isEqualTo(1);
-              assertThat(figures.waitedNanos()).isEqualTo(1_000_000);
+            statistics -> {
+              assertThat(statistics.requests()).isEqualTo(1);
+              assertThat(statistics.bytes()).isEqualTo(IoRequest.USUAL_BYTES);
+              assertThat(statistics.waits()).isEqualTo(1);
+              assertThat(statistics.waitedNanos()).isEqualTo(1_000_000);
             });
   }
 
@@ -158,9 +158,9 @@ class IoLimiterTest {
     for (Thread thread : threads) {
       thread.join();
     }
-    assertThat(real.figures())
-        .filteredOn(figures -> figures.requests() > 0)
+    assertThat(real.statistics())
+        .filteredOn(statistics -> statistics.requests() > 0)
         .hasSize(4)
-        .allSatisfy(figures -> assertThat(figures.bytes()).isEqualTo(400 * 50_000L));
+        .allSatisfy(statistics -> assertThat(statistics.bytes()).isEqualTo(400 * 50_000L));
   }
 }

@@ -61,9 +61,9 @@ class IopsEstimateTest {
     int samples = (int) (seconds * SAMPLES_PER_SECOND);
     double rates = 0;
     int queueing = 0;
-    for (int look = 0; look < samples; look++) {
+    for (int sample = 0; sample < samples; sample++) {
       now += 1_000_000_000 / SAMPLES_PER_SECOND;
-      control.look();
+      control.sample();
       long allowed = why == IoClass.LOG ? control.iops().logSyncs() : control.iops().internalIops();
       double offered = Math.min((double) allowed, callers / (latency + thinkSeconds));
       double rate = Math.min(offered, iops + tokens * SAMPLES_PER_SECOND);

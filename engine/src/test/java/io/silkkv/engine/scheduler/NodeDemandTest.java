@@ -40,17 +40,17 @@ class NodeDemandTest {
             .forEngine(() -> new EngineLoad(0, 0, 1, 0, 0, true, 1));
     engine.open();
     demand.changed(engine);
-    assertThat(demand.look(now, Long.MAX_VALUE).trimming()).isTrue();
+    assertThat(demand.sample(now, Long.MAX_VALUE).trimming()).isTrue();
     engine.close();
     demand.changed(engine);
-    assertThat(demand.look(now, Long.MAX_VALUE).trimming()).isFalse();
+    assertThat(demand.sample(now, Long.MAX_VALUE).trimming()).isFalse();
   }
 
   @Test
   void aSampleAsksFewEnginesAndARoundAll() {
     debts[500] = 7;
     double due = 0;
-    for (int look = 0; look < NodeDemand.SAMPLES_PER_ROUND; look++) {
+    for (int sample = 0; sample < NodeDemand.SAMPLES_PER_ROUND; sample++) {
       asked = 0;
       due = due();
       assertThat(asked).isLessThan(20);
@@ -70,6 +70,6 @@ class NodeDemandTest {
 
   private double due() {
     now += 10_000_000;
-    return demand.look(now, Long.MAX_VALUE).due();
+    return demand.sample(now, Long.MAX_VALUE).due();
   }
 }

@@ -2,12 +2,11 @@ package io.silkkv.engine.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.LsmEngine;
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.EngineListener;
-import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.IoStatistics;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
@@ -15,6 +14,7 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.memtable.SlabPool;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Waiting;
@@ -97,8 +97,8 @@ class PreemptionTest {
     engine.rotate(new byte[0]).join();
   }
 
-  private IoFigures.Requests deep() {
-    return limiter.figures().stream()
+  private IoStatistics.Requests deep() {
+    return limiter.statistics().stream()
         .filter(requests -> requests.why() == IoClass.DEEP)
         .findFirst()
         .orElseThrow();

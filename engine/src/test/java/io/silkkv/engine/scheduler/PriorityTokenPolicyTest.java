@@ -161,7 +161,7 @@ class PriorityTokenPolicyTest {
 
   @Test
   void eachDirectionHasItsOwnRate() {
-    policy.setRates(new Allotment.Rates(150 * MB, 100 * MB, 50 * MB), now);
+    policy.setRates(new IoAllocation.Rates(150 * MB, 100 * MB, 50 * MB), now);
     long read = 0;
     long written = 0;
     IoRequest reads = ask(IoClass.L0, Direction.READ);
@@ -183,7 +183,7 @@ class PriorityTokenPolicyTest {
 
   @Test
   void whatAHigherClassWaitsForIsKeptForIt() {
-    policy.setRates(new Allotment.Rates(200 * MB, 200 * MB, MB), now);
+    policy.setRates(new IoAllocation.Rates(200 * MB, 200 * MB, MB), now);
     passes(10 * MILLI);
     while (ask(IoClass.FLUSH, Direction.WRITE).granted()) {
       // Until no more may be written.

@@ -46,7 +46,7 @@ class PrototypeFaultsTest {
     for (int i = 0; i < count; i++) {
       now.addAndGet(TICK);
       counters.add(why, Direction.READ, bytesPerSecond / 100);
-      control.look();
+      control.sample();
     }
   }
 
@@ -65,14 +65,14 @@ class PrototypeFaultsTest {
   void fault1PausedTwiceAndResumedOnceIsResumed() {
     for (int peaks = 0; peaks < 3; peaks++) {
       periods(20, IoClass.CLIENT_READ, 190 * MB);
-      assertThat(control.figures("").deepPaused()).isTrue();
+      assertThat(control.statistics("").deepPaused()).isTrue();
       IoRequest deep = ask(IoClass.DEEP);
       assertThat(granted(deep)).isFalse();
       periods(20, IoClass.CLIENT_READ, 0);
-      assertThat(control.figures("").deepPaused()).isFalse();
+      assertThat(control.statistics("").deepPaused()).isFalse();
       assertThat(granted(deep)).isTrue();
     }
-    assertThat(control.figures("").pauses()).isEqualTo(3);
+    assertThat(control.statistics("").pauses()).isEqualTo(3);
   }
 
   @Test
@@ -82,7 +82,7 @@ class PrototypeFaultsTest {
       // A deep job at full speed; its last request stays open in the middle of its work.
     }
     periods(1, IoClass.CLIENT_READ, 190 * MB);
-    assertThat(control.figures("").internalRate()).isEqualTo(OPTIONS.floorBytesPerSecond());
+    assertThat(control.statistics("").internalRate()).isEqualTo(OPTIONS.floorBytesPerSecond());
     IoRequest next = ask(IoClass.DEEP);
     periods(100, IoClass.CLIENT_READ, 190 * MB);
     assertThat(granted(next)).isFalse();
@@ -91,10 +91,10 @@ class PrototypeFaultsTest {
   @Test
   void fault3OnlyWhatReachesTheVolumeCounts() {
     periods(20, IoClass.LOG, 30 * MB);
-    assertThat((double) control.figures("").clientRate()).isCloseTo(30.0 * MB, within(1.0));
+    assertThat((double) control.statistics("").clientRate()).isCloseTo(30.0 * MB, within(1.0));
     // Gets from memory move nothing; reads of compactions are not the clients'.
     periods(20, IoClass.DEEP, 100 * MB);
-    assertThat(control.figures("").clientRate()).isZero();
+    assertThat(control.statistics("").clientRate()).isZero();
     AtomicLong log = new AtomicLong();
     AtomicLong sent = new AtomicLong();
     control.countTraffic(log::get, sent::get);
@@ -103,17 +103,17 @@ class PrototypeFaultsTest {
       sent.addAndGet(MB / 5);
       periods(1, IoClass.DEEP, 0);
     }
-    assertThat((double) control.figures("").clientRate()).isCloseTo(30.0 * MB, within(1.0));
-    assertThat((double) control.figures("").replicationRate()).isCloseTo(20.0 * MB, within(1.0));
+    assertThat((double) control.statistics("").clientRate()).isCloseTo(30.0 * MB, within(1.0));
+    assertThat((double) control.statistics("").replicationRate()).isCloseTo(20.0 * MB, within(1.0));
     periods(20, IoClass.CLIENT_READ, 50 * MB);
-    assertThat((double) control.figures("").clientRate()).isCloseTo(50.0 * MB, within(1.0));
+    assertThat((double) control.statistics("").clientRate()).isCloseTo(50.0 * MB, within(1.0));
   }
 
   @Test
   void fault4ABurstIsSeenInThePeriodInWhichItBegins() {
     periods(20, IoClass.CLIENT_READ, 10 * MB);
     periods(1, IoClass.CLIENT_READ, 150 * MB);
-    assertThat((double) control.figures("").internalRate()).isCloseTo(40.0 * MB, within(1.0));
+    assertThat((double) control.statistics("").internalRate()).isCloseTo(40.0 * MB, within(1.0));
   }
 
   @Test
@@ -124,7 +124,7 @@ class PrototypeFaultsTest {
       long bytes = 0;
       for (int i = 0; i < 30; i++) {
         bytes += device / 2 / 100;
-        other.look(
+        other.sample(
             new BandwidthController.Sample(
                 i * TICK,
                 RequestShare.Totals.NONE,
@@ -148,7 +148,7 @@ class PrototypeFaultsTest {
       CountDownLatch done = new CountDownLatch(1);
       BackgroundJobs.Slot merge =
           jobs.slot(
-              Lane.L0,
+              JobPool.L0,
               () -> {
                 try {
                   done.await();
@@ -158,7 +158,7 @@ class PrototypeFaultsTest {
               });
       merge.request();
       jobs.slot(
-              Lane.FLUSH,
+              JobPool.FLUSH,
               () -> {
                 flushed.incrementAndGet();
                 done.countDown();
@@ -187,11 +187,11 @@ class PrototypeFaultsTest {
     LongSupplier time = now::get;
     SplittableRandom random = new SplittableRandom(1);
     MemFileSystem files = new MemFileSystem();
-    assertThat(IoScheduler.fixed("f", 90 * MB, files, time, random).figures().internalRate())
+    assertThat(IoScheduler.fixed("f", 90 * MB, files, time, random).statistics().internalRate())
         .isEqualTo(90 * MB);
-    assertThat(IoScheduler.autoTuned("a", 90 * MB, files, time, random).figures().internalRate())
+    assertThat(IoScheduler.autoTuned("a", 90 * MB, files, time, random).statistics().internalRate())
         .isEqualTo(45 * MB);
-    assertThat(control.figures("silk").deviceRate()).isEqualTo(200 * MB);
+    assertThat(control.statistics("silk").deviceRate()).isEqualTo(200 * MB);
   }
 
   @Test
@@ -212,10 +212,10 @@ class PrototypeFaultsTest {
       written.addAndGet(MB / 100);
       periods(1, IoClass.CLIENT_READ, 190 * MB);
     }
-    assertThat(control.figures("").flushFloor()).isLessThan(15 * MB);
+    assertThat(control.statistics("").flushFloor()).isLessThan(15 * MB);
     room.set(25 * MB);
     periods(10, IoClass.CLIENT_READ, 190 * MB);
-    assertThat(control.figures("").flushFloor()).isGreaterThan(100 * MB);
+    assertThat(control.statistics("").flushFloor()).isGreaterThan(100 * MB);
   }
 
   @Test
@@ -228,8 +228,8 @@ class PrototypeFaultsTest {
       // Half of that is the deep job's own work, which must not count as the clients'.
       threadCpu.addAndGet(TICK);
       assertThat(control.cpuOf(job, IoClass.DEEP, 1)).isEqualTo(TICK);
-      control.look();
+      control.sample();
     }
-    assertThat(control.figures("").deepCores()).isCloseTo(0.8, within(0.02));
+    assertThat(control.statistics("").deepCores()).isCloseTo(0.8, within(0.02));
   }
 }

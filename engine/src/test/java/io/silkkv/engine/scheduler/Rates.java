@@ -5,7 +5,7 @@ final class Rates {
   private Rates() {}
 
   /** One rate for both ways together; neither has a bound of its own. */
-  static Allotment.Rates both(long bytesPerSecond) {
-    return new Allotment.Rates(bytesPerSecond, bytesPerSecond, bytesPerSecond);
+  static IoAllocation.Rates both(long bytesPerSecond) {
+    return new IoAllocation.Rates(bytesPerSecond, bytesPerSecond, bytesPerSecond);
   }
 }

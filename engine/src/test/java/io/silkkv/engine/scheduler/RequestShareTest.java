@@ -51,7 +51,7 @@ class RequestShareTest {
             .forEach(i -> counters.add(IoClass.CLIENT_READ, Direction.READ, 4096));
         logSyncs += syncs / 100;
         extensions += extending ? syncs / 100 : 0;
-        control.look();
+        control.sample();
       }
       for (ledger.advance(now); open.granted(); open = ask()) {
         counters.add(IoClass.DEEP, Direction.READ, 4096);
@@ -98,10 +98,10 @@ class RequestShareTest {
   @Test
   void aFloorThatNothingUsesCostsTheLogsNothing() {
     control.calibrate(DeviceBudget.shared(4L << 30).withIops(3_000));
-    for (int look = 0; look < 500; look++) {
+    for (int sample = 0; sample < 500; sample++) {
       now += 10_000_000;
       logSyncs += 10;
-      control.look();
+      control.sample();
     }
     assertThat(control.iops().logSyncs()).isEqualTo(2_550);
 

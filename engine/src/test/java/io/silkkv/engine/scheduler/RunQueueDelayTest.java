@@ -52,12 +52,12 @@ class RunQueueDelayTest {
       Direction direction = i % 2 == 0 ? Direction.READ : Direction.WRITE;
       counters.add(IoClass.L0, direction, IoRequest.USUAL_BYTES);
       control.requestEnded(IoClass.L0, direction, took);
-      control.look();
+      control.sample();
     }
   }
 
   private long capacity() {
-    return control.figures("silk").trustedRate();
+    return control.statistics("silk").trustedRate();
   }
 
   @Test

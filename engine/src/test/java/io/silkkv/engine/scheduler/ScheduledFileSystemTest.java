@@ -3,7 +3,7 @@ package io.silkkv.engine.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.IoStatistics;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
@@ -31,8 +31,8 @@ class ScheduledFileSystemTest {
     new SplittableRandom(2).nextBytes(content);
   }
 
-  private IoFigures.Requests figures(IoClass why) {
-    return scheduler.figures().requests().stream()
+  private IoStatistics.Requests statistics(IoClass why) {
+    return scheduler.statistics().requests().stream()
         .filter(requests -> requests.why() == why)
         .findFirst()
         .orElseThrow();
@@ -51,8 +51,8 @@ class ScheduledFileSystemTest {
   @Test
   void internalWritesAskForTokensInPieces() throws Exception {
     write(IoClass.DEEP);
-    assertThat(figures(IoClass.DEEP).requests()).isEqualTo(3);
-    assertThat(figures(IoClass.DEEP).bytes()).isEqualTo(BYTES);
+    assertThat(statistics(IoClass.DEEP).requests()).isEqualTo(3);
+    assertThat(statistics(IoClass.DEEP).bytes()).isEqualTo(BYTES);
     assertThat(files.size(FILE)).isEqualTo(BYTES);
   }
 
@@ -61,19 +61,19 @@ class ScheduledFileSystemTest {
     write(IoClass.LOG);
     files.link(FILE, FILE.resolveSibling("other"));
     files.delete(FILE);
-    assertThat(figures(IoClass.DELETE).requests()).isZero();
+    assertThat(statistics(IoClass.DELETE).requests()).isZero();
     IoJob job = scheduler.begin(new IoJob.Description(IoClass.DELETE, 0, 0, () -> 0, () -> false));
     files.delete(FILE.resolveSibling("other"));
     scheduler.end(job);
-    assertThat(figures(IoClass.DELETE).requests()).isEqualTo(1);
-    assertThat(figures(IoClass.DELETE).bytes()).isLessThan(BYTES / 100);
+    assertThat(statistics(IoClass.DELETE).requests()).isEqualTo(1);
+    assertThat(statistics(IoClass.DELETE).bytes()).isLessThan(BYTES / 100);
     assertThat(files.list(FILE.getParent())).isEmpty();
   }
 
   @Test
   void othersPass() throws Exception {
     write(IoClass.LOG);
-    assertThat(scheduler.figures().requests())
+    assertThat(scheduler.statistics().requests())
         .allSatisfy(requests -> assertThat(requests.requests()).isZero());
   }
 
@@ -93,7 +93,7 @@ class ScheduledFileSystemTest {
       assertThatThrownBy(() -> file.read(BYTES - 10, ByteBuffer.allocate(20), IoClass.L0))
           .isInstanceOf(EOFException.class);
     }
-    assertThat(limiter.figures())
+    assertThat(limiter.statistics())
         .filteredOn(requests -> requests.requests() > 0)
         .singleElement()
         .satisfies(

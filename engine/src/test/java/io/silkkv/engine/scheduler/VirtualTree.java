@@ -139,10 +139,10 @@ final class VirtualTree {
             .mapToLong(IoJob.Description::totalBytes)
             .sum();
     double amplification = 2 * (TRIGGER * MEMTABLE + level[1]) / (TRIGGER * MEMTABLE);
-    demand.look(load, flushed, jobs, amplification, now);
+    demand.sample(load, flushed, jobs, amplification, now);
     boolean paused = controller.current().deepPaused();
-    Allotment next =
-        controller.look(
+    IoAllocation next =
+        controller.sample(
             new Sample(
                 now,
                 RequestShare.Totals.NONE,

@@ -119,15 +119,15 @@ public final class VirtualVolume {
     double writeRate = 0;
     for (Engine engine : engines) {
       EngineDemand demand = demands.computeIfAbsent(engine.number, number -> new EngineDemand());
-      demand.look(engine.load, engine.flushedBytes, 0, 4, now);
+      demand.sample(engine.load, engine.flushedBytes, 0, 4, now);
       flush += demand.flushNeed();
       l0 += demand.l0Need();
       unflushed += demand.unflushedBytes();
       writeRate += demand.writeRate();
     }
     double shared = EngineDemand.flushNeed(unflushed, writeRate, (double) freeMemory);
-    Allotment next =
-        controller.look(
+    IoAllocation next =
+        controller.sample(
             new Sample(
                 now,
                 RequestShare.Totals.NONE,

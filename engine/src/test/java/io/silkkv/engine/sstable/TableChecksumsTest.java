@@ -3,13 +3,13 @@ package io.silkkv.engine.sstable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.CheckedDigest;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.WritableFile;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.tools.CheckedDigest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;

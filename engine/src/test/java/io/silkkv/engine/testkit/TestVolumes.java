@@ -4,9 +4,9 @@ import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.scheduler.IoScheduler;
 import io.silkkv.engine.volume.Pool;
-import io.silkkv.engine.volume.Space;
 import io.silkkv.engine.volume.TablePlacement;
 import io.silkkv.engine.volume.TableVolume;
+import io.silkkv.engine.volume.VolumeSpace;
 import io.silkkv.engine.volume.Volumes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,12 +21,12 @@ import java.util.random.RandomGenerator;
 /** Volumes as directories of one file system, whose space and time the test decides. */
 public final class TestVolumes {
   public static final Path ROOT = Path.of("/data");
-  public static final Space ROOMY = new Space(1 << 30, 1 << 29, 1 << 20, false);
-  public static final Space FULL = new Space(1 << 30, 0, 1 << 20, false);
+  public static final VolumeSpace ROOMY = new VolumeSpace(1 << 30, 1 << 29, 1 << 20, false);
+  public static final VolumeSpace FULL = new VolumeSpace(1 << 30, 0, 1 << 20, false);
 
   private static final Path STARTS = Path.of("/starts");
 
-  private final List<Space> spaces = new CopyOnWriteArrayList<>();
+  private final List<VolumeSpace> spaces = new CopyOnWriteArrayList<>();
   private final List<Path> drained = new ArrayList<>();
   private final AtomicLong nanoTime;
   private final Volumes volumes;
@@ -99,7 +99,7 @@ public final class TestVolumes {
     return drained;
   }
 
-  public void set(int volume, Space space) {
+  public void set(int volume, VolumeSpace space) {
     spaces.set(volume, space);
   }
 

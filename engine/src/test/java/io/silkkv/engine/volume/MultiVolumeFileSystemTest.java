@@ -16,7 +16,7 @@ import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.TestVolumes;
 import io.silkkv.engine.testkit.TestVolumes.Layout;
-import io.silkkv.engine.volume.VolumeFigures.State;
+import io.silkkv.engine.volume.VolumeStatistics.State;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -85,7 +85,7 @@ class MultiVolumeFileSystemTest {
     List<Integer> counts = new ArrayList<>();
     for (int i = 0; i < volumes.volumes().all().size(); i++) {
       counts.add(TestVolumes.pool(i).tables(disk).size());
-      assertThat(volumes.get(i).figures().tableBytes())
+      assertThat(volumes.get(i).statistics().tableBytes())
           .isEqualTo((long) counts.get(i) * TABLE_BYTES);
     }
     return counts;
@@ -154,9 +154,9 @@ class MultiVolumeFileSystemTest {
     files.delete(table(1));
     write(1, 7);
     assertThat(counts()).containsExactly(3, 0, 2, 2);
-    assertThat(volumes.get(1).figures().state()).isEqualTo(State.FAILING);
+    assertThat(volumes.get(1).statistics().state()).isEqualTo(State.FAILING);
     time.addAndGet(TableVolume.PENALTY_NANOS);
-    assertThat(volumes.get(1).figures().state()).isEqualTo(State.OK);
+    assertThat(volumes.get(1).statistics().state()).isEqualTo(State.OK);
   }
 
   @Test
@@ -164,7 +164,7 @@ class MultiVolumeFileSystemTest {
     start(FOUR);
     write(0, 4);
     volumes.set(0, TestVolumes.FULL);
-    volumes.set(1, new Space(1 << 30, 1 << 29, 0, true));
+    volumes.set(1, new VolumeSpace(1 << 30, 1 << 29, 0, true));
     write(4, 8);
     assertThat(counts()).containsExactly(1, 1, 3, 3);
     volumes.move();
@@ -204,7 +204,7 @@ class MultiVolumeFileSystemTest {
     assertThat(counts()).containsExactly(0, 2);
     volumes = new TestVolumes(recorder.files(), new Layout(2, TablePlacement.OVERLAP, 1), time, 1);
     volumes.move();
-    new Conversion(recorder.files(), TestVolumes.ROOT).toPlainTables();
+    new PoolConversion(recorder.files(), TestVolumes.ROOT).toPlainTables();
     assertIntact(disk, 2);
     assertThat(disk.list(TestVolumes.pool(0).directory())).isEmpty();
 
@@ -223,7 +223,7 @@ class MultiVolumeFileSystemTest {
       var unused = files.open(table);
     }
     ((MultiVolumeFileSystem) files).createTable(table(4), IoClass.DEEP, () -> overlap).close();
-    assertThat(volumes.get(2).figures().tables()).isEqualTo(2);
+    assertThat(volumes.get(2).statistics().tables()).isEqualTo(2);
   }
 
   @Test
@@ -244,9 +244,9 @@ class MultiVolumeFileSystemTest {
         volumes.move();
       }
       assertThat(counts()).as("copies are bounded").containsExactly(11, 10, 11, 11);
-      long before = volumes.get(1).figures().readBytes();
+      long before = volumes.get(1).statistics().readBytes();
       assertThat(read(hot)).isEqualTo(content(1));
-      assertThat(volumes.get(1).figures().readBytes()).isEqualTo(before);
+      assertThat(volumes.get(1).statistics().readBytes()).isEqualTo(before);
 
       volumes.get(1).giveUp();
       assertThat(read(hot)).isEqualTo(content(1));

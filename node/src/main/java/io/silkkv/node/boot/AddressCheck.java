@@ -1,12 +1,12 @@
 package io.silkkv.node.boot;
 
-import io.silkkv.node.config.NodeAddress;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.platform.config.NodeAddress;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.storage.DataDirectory;
 import io.silkkv.raftsm.ratis.log.StoredAddresses;
-import io.silkkv.router.Moves;
+import io.silkkv.router.AddressChanges;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -33,10 +33,10 @@ public final class AddressCheck {
       NodeConfig config, DataDirectory directory, Path logRoot, ShardMapHolder maps)
       throws IOException {
     String peerId = directory.identity().peerId();
-    Moves moves = directory.readMoves();
+    AddressChanges moves = directory.readMoves();
     ShardMap map = moves.shownIn(maps.map());
     Set<String> expected = StoredAddresses.of(directory.mount(), logRoot.resolve("raft"), peerId);
-    Moves.Move move = moves.of(peerId);
+    AddressChanges.Move move = moves.of(peerId);
     NodeInfo known = map.findNode(config.self().id());
     if (move != null) {
       expected = Set.of(move.to().raftAddress());

@@ -1,15 +1,15 @@
 package io.silkkv.node.boot;
 
-import io.silkkv.node.cluster.PeerClient;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.founding.PeerFoundings;
-import io.silkkv.node.runtime.ControlLoop;
-import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.node.storage.DataDirectory;
-import io.silkkv.node.storage.DataDirectoryException;
+import io.silkkv.node.cluster.incarnation.PeerIncarnations;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.cluster.peer.PeerClient;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.control.ControlLoop;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.platform.storage.DataDirectory;
+import io.silkkv.node.platform.storage.DataDirectoryException;
+import io.silkkv.router.AddressChanges;
 import io.silkkv.router.MapChanges;
-import io.silkkv.router.Moves;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GetShardMapRequest;
@@ -39,7 +39,7 @@ public final class Fence {
   private final String peerId;
   private final ShardMapHolder maps;
   private final PeerClient peers;
-  private final PeerFoundings foundings;
+  private final PeerIncarnations incarnations;
 
   /** Written once, by the comparison that ends the node. */
   private volatile boolean fenced;
@@ -49,7 +49,7 @@ public final class Fence {
     this.peerId = directory.identity().peerId();
     this.maps = maps;
     this.peers = peers;
-    this.foundings = new PeerFoundings(directory.identity().nodeId(), maps, peers);
+    this.incarnations = new PeerIncarnations(directory.identity().nodeId(), maps, peers);
   }
 
   /**
@@ -67,7 +67,7 @@ public final class Fence {
    * @throws StartException when the node is elsewhere, a majority belongs to another incarnation, or its cluster runs too old a release
    * @throws DataDirectoryException when its cluster was recovered without it
    */
-  public static PeerFoundings start(
+  public static PeerIncarnations start(
       NodeConfig config,
       DataDirectory directory,
       ShardMapHolder maps,
@@ -78,16 +78,16 @@ public final class Fence {
     Fence fence = new Fence(directory, maps, peers);
     fence.admit(config);
     // It writes a file when the node has missed a recovery.
-    Executor lane = loop.lane();
+    Executor serialExecutor = loop.serialExecutor();
     Runnable look =
         () -> {
           var unused =
               fence
                   .ask(maps.confirmed() ? maps.map() : null)
-                  .thenAcceptAsync(theirs -> fence.compare(theirs, faults), lane);
+                  .thenAcceptAsync(theirs -> fence.compare(theirs, faults), serialExecutor);
         };
     loop.every("fence", Duration.ofSeconds(SECONDS), look);
-    return fence.foundings;
+    return fence.incarnations;
   }
 
   private void compare(List<Answer> theirs, FaultHandler faults) {
@@ -95,7 +95,7 @@ public final class Fence {
       return;
     }
     try {
-      checkFounding(theirs);
+      checkIncarnation(theirs);
       newest(theirs).ifPresent(this::follow);
     } catch (DataDirectoryException | StartException e) {
       fenced = true;
@@ -106,15 +106,15 @@ public final class Fence {
   }
 
   private void admit(NodeConfig config) throws IOException {
-    Moves moves = directory.readMoves();
-    Moves.Move own = moves.of(peerId);
+    AddressChanges moves = directory.readMoves();
+    AddressChanges.Move own = moves.of(peerId);
     if (own != null) {
       checkLeft(own.from());
     }
     maps.move(moves);
     List<Answer> theirs = ask(null).join();
-    checkFounding(theirs);
-    foundings.awaitsOldNodes().ifPresent(Fence::refuse);
+    checkIncarnation(theirs);
+    incarnations.awaitsOldNodes().ifPresent(Fence::refuse);
     ShardMap newer = newest(theirs).orElse(null);
     if (newer == null) {
       return;
@@ -125,9 +125,9 @@ public final class Fence {
     }
   }
 
-  private void checkFounding(List<Answer> theirs) {
+  private void checkIncarnation(List<Answer> theirs) {
     List<String> foreign = theirs.stream().filter(Answer::foreign).map(Answer::nodeId).toList();
-    foundings.outnumbered(foreign, directory.root()).ifPresent(Fence::refuse);
+    incarnations.outnumbered(foreign, directory.root()).ifPresent(Fence::refuse);
   }
 
   private static void refuse(String why) {
@@ -186,7 +186,7 @@ public final class Fence {
           && !now.isAt(node)
           && now.peerId().equals(node.peerId())
           && !now.peerId().equals(peerId)) {
-        maps.move(new Moves(List.of(new Moves.Move(node, now))));
+        maps.move(new AddressChanges(List.of(new AddressChanges.Move(node, now))));
       }
     }
   }
@@ -198,7 +198,7 @@ public final class Fence {
     return theirs.stream()
         .flatMap(answer -> Stream.ofNullable(answer.map()))
         .filter(map -> map.clusterId().equals(own.clusterId()))
-        .filter(map -> map.foundingId().equals(maps.foundingId()))
+        .filter(map -> map.incarnationId().equals(maps.incarnationId()))
         .filter(map -> age.compare(map, own) > 0)
         .max(age);
   }
@@ -209,7 +209,7 @@ public final class Fence {
    * @param known maps that have no news beyond it may be left out; null to get all
    */
   private CompletableFuture<List<Answer>> ask(@Nullable ShardMap known) {
-    List<NodeInfo> nodes = maps.foundingId() == null ? List.of() : maps.map().nodes();
+    List<NodeInfo> nodes = maps.incarnationId() == null ? List.of() : maps.map().nodes();
     var answers =
         nodes.stream()
             .filter(node -> !node.nodeId().equals(directory.identity().nodeId()))
@@ -220,19 +220,19 @@ public final class Fence {
   }
 
   private CompletableFuture<Answer> ask(NodeInfo node, @Nullable ShardMap known) {
-    if (foundings.accepts(node.peerId())) {
+    if (incarnations.accepts(node.peerId())) {
       return askForMap(node, known);
     }
-    return askForFounding(node)
+    return askForIncarnation(node)
         .thenCompose(
             answer ->
-                foundings.accepts(node.peerId())
+                incarnations.accepts(node.peerId())
                     ? askForMap(node, known)
                     : CompletableFuture.completedFuture(answer));
   }
 
-  private CompletableFuture<Answer> askForFounding(NodeInfo node) {
-    return foundings.ask(node).thenApply(foreign -> new Answer(node.nodeId(), null, foreign));
+  private CompletableFuture<Answer> askForIncarnation(NodeInfo node) {
+    return incarnations.ask(node).thenApply(foreign -> new Answer(node.nodeId(), null, foreign));
   }
 
   private CompletableFuture<Answer> askForMap(NodeInfo node, @Nullable ShardMap known) {
@@ -240,6 +240,6 @@ public final class Fence {
     return peers
         .shardMap(node.nodeId(), request.build(), SECONDS)
         .thenApply(response -> new Answer(node.nodeId(), MapChanges.read(known, response), false))
-        .exceptionallyCompose(failure -> askForFounding(node));
+        .exceptionallyCompose(failure -> askForIncarnation(node));
   }
 }

@@ -1,10 +1,10 @@
 package io.silkkv.node.boot;
 
-import io.silkkv.engine.NativeLibraries;
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.node.config.Capacity;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
+import io.silkkv.engine.tools.NativeLibraries;
+import io.silkkv.node.platform.config.Capacity;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.router.Plural;
 import io.silkkv.router.tls.Musl;
 import java.lang.management.GarbageCollectorMXBean;
@@ -26,7 +26,7 @@ public final class Host {
   private static final String NETTY = "io.netty";
 
   /** The smallest CPU quota, in cores, at which a node keeps its goodput in an overload. */
-  private static final double LEAST_CPUS = 0.5;
+  private static final double MIN_CPUS = 0.5;
 
   private Host() {}
 
@@ -35,8 +35,8 @@ public final class Host {
    *
    * @param cpus what quota and affinity allow; 0 if unknown
    */
-  public static Optional<String> smallness(double cpus) {
-    if (cpus <= 0 || cpus >= LEAST_CPUS) {
+  public static Optional<String> sizeWarning(double cpus) {
+    if (cpus <= 0 || cpus >= MIN_CPUS) {
       return Optional.empty();
     }
     return Optional.of(
@@ -45,7 +45,7 @@ public final class Host {
             "this node is small: it may use %.2f CPUs. Its answers stay correct, but in an overload"
                 + " it may serve few calls and recover slowly; give it at least %.1f",
             cpus,
-            LEAST_CPUS));
+            MIN_CPUS));
   }
 
   /** Logs what the node has, how it divides that, and what it ignores. */

@@ -4,24 +4,24 @@ import com.google.common.base.Suppliers;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.SeveralVolumes;
 import io.silkkv.engine.io.DescriptorCache;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
-import io.silkkv.engine.volume.Space;
+import io.silkkv.engine.options.EngineSettings;
+import io.silkkv.engine.volume.VolumeSpace;
 import io.silkkv.engine.volume.Volumes;
-import io.silkkv.node.cluster.NodeChannels;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.runtime.LocalMount;
-import io.silkkv.node.runtime.Machine;
-import io.silkkv.node.runtime.Mount;
-import io.silkkv.node.transport.GrpcThreads;
-import io.silkkv.raftsm.PeerChannels;
-import io.silkkv.raftsm.ReplicaListener;
+import io.silkkv.node.cluster.peer.NodeChannels;
+import io.silkkv.node.net.transport.GrpcThreads;
+import io.silkkv.node.platform.Machine;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.disk.LocalMount;
+import io.silkkv.node.platform.disk.Mount;
 import io.silkkv.raftsm.ReplicaServer;
-import io.silkkv.raftsm.ReplicaServerOptions;
+import io.silkkv.raftsm.member.PeerChannels;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ public final class LocalMachine implements Machine {
   public LocalMachine(NodeConfig config, LongSupplier nanoTime, Closers closers) {
     this.config = config;
     this.platform = Platform.system(nanoTime);
-    this.tls = Options.tls(config);
+    this.tls = NodeOptions.tls(config);
     this.descriptors = new DescriptorCache(config.capacity().openTableFiles());
     this.threads =
         Suppliers.memoize(() -> closers.add("gRPC threads", GrpcThreads.forThisMachine()));
@@ -79,7 +79,7 @@ public final class LocalMachine implements Machine {
   @Override
   public Mount mount(IoCounters counters) {
     return new LocalMount(
-        descriptors.over(new LocalFileSystem(counters, Options.directIo(config))));
+        descriptors.over(new LocalFileSystem(counters, NodeOptions.directIo(config))));
   }
 
   /** How often a file was opened again because the limit of open files is too low for all. */
@@ -114,7 +114,7 @@ public final class LocalMachine implements Machine {
   public Volumes startVolumes(
       EngineResources resources,
       Path root,
-      Supplier<Space> rootSpace,
+      Supplier<VolumeSpace> rootSpace,
       List<SeveralVolumes.Disk> others,
       Volumes.Options options)
       throws IOException {
@@ -128,10 +128,10 @@ public final class LocalMachine implements Machine {
       EngineSettings engine,
       ReplicaListener listener,
       PeerChannels channels,
-      LongSupplier room,
-      LongSupplier logRoom)
+      LongSupplier usableBytes,
+      LongSupplier logSpace)
       throws IOException {
-    return Listening.on(
+    return PortBinding.on(
         "raft-address",
         config.listen().raft(),
         () ->
@@ -141,8 +141,8 @@ public final class LocalMachine implements Machine {
                 engine,
                 listener,
                 channels,
-                room,
-                logRoom,
+                usableBytes,
+                logSpace,
                 platform.nanoTime()));
   }
 }

@@ -2,29 +2,29 @@ package io.silkkv.node.boot;
 
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.SeveralVolumes;
-import io.silkkv.engine.VolumeProbe;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SyncCost;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.tools.VolumeProbe;
 import io.silkkv.engine.volume.Pool;
-import io.silkkv.engine.volume.Space;
 import io.silkkv.engine.volume.TableVolume;
+import io.silkkv.engine.volume.VolumeSpace;
 import io.silkkv.engine.volume.Volumes;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.runtime.Machine;
-import io.silkkv.node.runtime.Mount;
-import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.node.storage.DataDirectory;
-import io.silkkv.node.storage.DataVolumes;
-import io.silkkv.node.storage.DiskFigures;
-import io.silkkv.node.storage.DiskWatch;
-import io.silkkv.node.storage.LogVolume;
-import io.silkkv.node.storage.MeasuredDirectory;
-import io.silkkv.node.storage.NodeDisks;
-import io.silkkv.node.storage.WatchedVolume;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.platform.Machine;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.disk.DiskStatistics;
+import io.silkkv.node.platform.disk.DiskWatch;
+import io.silkkv.node.platform.disk.Mount;
+import io.silkkv.node.platform.disk.NodeDisks;
+import io.silkkv.node.platform.disk.WatchedVolume;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.platform.storage.DataDirectory;
+import io.silkkv.node.platform.storage.DataVolumes;
+import io.silkkv.node.platform.storage.LogVolume;
+import io.silkkv.node.platform.storage.MeasuredDirectory;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Plural;
@@ -86,7 +86,7 @@ public final class NodeVolumes {
     this.platform = machine.platform();
     this.closers = closers;
 
-    this.data = closers.add("data directory", Arrival.open(config, machine, firstIo));
+    this.data = closers.add("data directory", DirectoryClaim.open(config, machine, firstIo));
     this.files = data.mount();
     steps.locked();
     this.logs =
@@ -134,7 +134,7 @@ public final class NodeVolumes {
   /** The stored shard map, or else the one that the configuration describes. */
   public ShardMapHolder loadMap() throws IOException {
     ShardMap map = data.shardMap();
-    ShardMap configured = Options.initialMap(config);
+    ShardMap configured = NodeOptions.initialMap(config);
     if (map == null) {
       return new ShardMapHolder(configured, false);
     }
@@ -265,16 +265,16 @@ public final class NodeVolumes {
   /**
    * Logs cannot go to another volume, so tables leave space for them.
    */
-  private static Space firstSpace(DiskWatch watch, boolean withLogs) {
-    Space all = space(watch);
+  private static VolumeSpace firstSpace(DiskWatch watch, boolean withLogs) {
+    VolumeSpace all = space(watch);
     long forLogs = withLogs ? Math.min(all.totalBytes() / 8, LOG_BYTES) : 0;
-    return new Space(
+    return new VolumeSpace(
         all.totalBytes(), all.freeBytes(), Math.max(all.reserveBytes(), forLogs), all.slow());
   }
 
-  private static Space space(DiskWatch watch) {
-    DiskFigures now = watch.figures();
-    return new Space(now.totalBytes(), now.freeBytes(), now.reserveBytes(), now.slow());
+  private static VolumeSpace space(DiskWatch watch) {
+    DiskStatistics now = watch.statistics();
+    return new VolumeSpace(now.totalBytes(), now.freeBytes(), now.reserveBytes(), now.slow());
   }
 
   private void calibrate(Further other, TableVolume volume) {
@@ -290,7 +290,7 @@ public final class NodeVolumes {
       throws IOException {
     LongSupplier nanoTime = platform.nanoTime();
     var probe = new VolumeProbe(system, nanoTime, new SplittableRandom(nanoTime.getAsLong()));
-    new Volume(directory, probe, platform.wallClock())
+    new VolumeCalibration(directory, probe, platform.wallClock())
         .calibrate(
             config.ioPolicy(),
             config.get(Setting.IO_PROBE_MILLIS),

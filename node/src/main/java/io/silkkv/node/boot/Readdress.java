@@ -1,12 +1,12 @@
 package io.silkkv.node.boot;
 
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.runtime.LocalMount;
-import io.silkkv.node.storage.DataDirectory;
-import io.silkkv.node.storage.Identity;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.disk.LocalMount;
+import io.silkkv.node.platform.storage.DataDirectory;
+import io.silkkv.node.platform.storage.NodeIdentity;
+import io.silkkv.router.AddressChanges;
 import io.silkkv.router.Membership;
-import io.silkkv.router.Moves;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -26,10 +26,10 @@ public final class Readdress {
    * @throws IllegalArgumentException when the cluster could not follow
    * @throws DataDirectoryException when the directory is in use, or no data directory
    */
-  public static void run(NodeConfig given, Consumer<Moves> confirm) throws IOException {
+  public static void run(NodeConfig given, Consumer<AddressChanges> confirm) throws IOException {
     try (DataDirectory directory =
         DataDirectory.openStopped(new LocalMount(), given.get(Setting.NODE_DATA_DIR))) {
-      Identity self = directory.identity();
+      NodeIdentity self = directory.identity();
       NodeConfig config = given.completed(self.clusterId(), self.nodeId(), List.of());
       if (!self.sameNode(config.get(Setting.CLUSTER_ID), config.self().id())) {
         throw new IllegalArgumentException(
@@ -39,29 +39,29 @@ public final class Readdress {
                 + "; a node keeps its node.id and cluster.id when it moves");
       }
       ShardMap map = directory.shardMap();
-      Moves moves = differences(config, map);
+      AddressChanges moves = differences(config, map);
       if (map != null) {
         check(map, moves);
       }
-      NodeInfo here = Options.info(config.self(), self.peerId());
+      NodeInfo here = NodeOptions.info(config.self(), self.peerId());
       confirm.accept(moves);
       // Also where the map is lost, or the cluster has a wrong address of this node.
-      directory.writeMoves(moves.plus(new Moves(List.of(new Moves.Move(here, here)))));
+      directory.writeMoves(moves.plus(new AddressChanges(List.of(new AddressChanges.Move(here, here)))));
     }
   }
 
-  private static Moves differences(NodeConfig config, @Nullable ShardMap map) {
-    List<Moves.Move> moves = new ArrayList<>();
+  private static AddressChanges differences(NodeConfig config, @Nullable ShardMap map) {
+    List<AddressChanges.Move> moves = new ArrayList<>();
     for (NodeConfig.Member member : config.get(Setting.CLUSTER_NODES)) {
       NodeInfo known = map == null ? null : map.findNode(member.id());
       if (known != null) {
-        moves.add(new Moves.Move(known, Options.info(member, known.peerId())));
+        moves.add(new AddressChanges.Move(known, NodeOptions.info(member, known.peerId())));
       }
     }
-    return new Moves(moves.stream().filter(Moves.Move::changesAddress).toList());
+    return new AddressChanges(moves.stream().filter(AddressChanges.Move::changesAddress).toList());
   }
 
-  private static void check(ShardMap map, Moves moves) {
+  private static void check(ShardMap map, AddressChanges moves) {
 
     ShardMap moved = moves.shownIn(map);
     moves.all().forEach(move -> Membership.checkAddresses(moved, move.to()));

@@ -3,14 +3,14 @@ package io.silkkv.node.boot;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.silkkv.node.config.NodeAddress;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.runtime.LocalMount;
-import io.silkkv.node.runtime.Mount;
-import io.silkkv.node.storage.DataDirectory;
-import io.silkkv.node.storage.Identity;
-import io.silkkv.node.transport.Dialer;
+import io.silkkv.node.net.transport.Dialer;
+import io.silkkv.node.platform.config.NodeAddress;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.disk.LocalMount;
+import io.silkkv.node.platform.disk.Mount;
+import io.silkkv.node.platform.storage.DataDirectory;
+import io.silkkv.node.platform.storage.NodeIdentity;
 import io.silkkv.router.CallFailures;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
@@ -63,7 +63,7 @@ public final class SeedDiscovery {
     if (!DataDirectory.isClaimed(files, root)) {
       return config.seeds().isEmpty() ? founding(config) : joining(config, null, nanoTime);
     }
-    Identity stored;
+    NodeIdentity stored;
     ShardMap map;
     try (DataDirectory directory = DataDirectory.openStopped(files, root)) {
       stored = directory.identity();
@@ -87,7 +87,7 @@ public final class SeedDiscovery {
   }
 
   private static NodeConfig joining(
-      NodeConfig config, @Nullable Identity stored, LongSupplier nanoTime) {
+      NodeConfig config, @Nullable NodeIdentity stored, LongSupplier nanoTime) {
     ShardMap map = askSeeds(config, nanoTime);
     String name = stored == null ? nameIn(map, config) : stored.nodeId();
     List<NodeConfig.Member> holders =
@@ -108,7 +108,7 @@ public final class SeedDiscovery {
               + completed.get(Setting.CLUSTER_ID)
               + "; name a member of that one");
     }
-    if (stored == null && Options.claim(config) == DataDirectory.Claim.REFUSE) {
+    if (stored == null && NodeOptions.claim(config) == DataDirectory.Claim.REFUSE) {
       checkNew(map, completed);
     }
     checkAddresses(map, completed.self(), holders);
@@ -144,7 +144,7 @@ public final class SeedDiscovery {
   private static void checkAddresses(
       ShardMap map, NodeConfig.Member self, List<NodeConfig.Member> members) {
     try {
-      Membership.checkAddresses(map, Options.info(self, self.id()));
+      Membership.checkAddresses(map, NodeOptions.info(self, self.id()));
     } catch (IllegalArgumentException e) {
       throw refusal(String.valueOf(e.getMessage()));
     }
@@ -167,7 +167,7 @@ public final class SeedDiscovery {
   }
 
   private static ShardMap askSeeds(NodeConfig config, LongSupplier nanoTime) {
-    NodeTls tls = Options.tls(config);
+    NodeTls tls = NodeOptions.tls(config);
     long limit = TimeUnit.MILLISECONDS.toNanos(config.get(Setting.CLUSTER_SEED_WAIT_MILLIS));
     long start = nanoTime.getAsLong();
     Map<NodeAddress, String> failures = new LinkedHashMap<>();

@@ -1,10 +1,10 @@
 package io.silkkv.node.boot;
 
-import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
-import io.silkkv.raftsm.ReplicaOptions;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.raftsm.options.ReplicaOptions;
 import java.nio.file.Path;
 import java.util.function.ToLongFunction;
 

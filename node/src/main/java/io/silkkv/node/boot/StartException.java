@@ -1,10 +1,10 @@
 package io.silkkv.node.boot;
 
-import io.silkkv.engine.NativeLibraryException;
 import io.silkkv.engine.api.EngineException;
-import io.silkkv.node.config.ConfigException;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.storage.DataDirectoryException;
+import io.silkkv.engine.tools.NativeLibraryException;
+import io.silkkv.node.platform.config.ConfigException;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.platform.storage.DataDirectoryException;
 import io.silkkv.raftsm.log.LogDamagedException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;

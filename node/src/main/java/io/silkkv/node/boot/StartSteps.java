@@ -1,6 +1,6 @@
 package io.silkkv.node.boot;
 
-import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.cluster.map.ShardMapHolder;
 import java.io.IOException;
 
 /** What the owner of a node does during its start, with the sockets that only it has. */

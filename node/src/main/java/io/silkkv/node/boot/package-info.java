@@ -1,4 +1,7 @@
-/** From a configuration to a node that may start: its options, volumes, addresses and seeds. */
+/**
+ * The layer that starts and stops a node: from a configuration to its options, volumes, addresses
+ * and seeds, and the handover before a clean stop.
+ */
 @NullMarked
 package io.silkkv.node.boot;
 

@@ -1,4 +1,4 @@
-/** What a node asks the other nodes, and the connections for it. */
+/** The layer that keeps the shard map, and makes replicas and leaders follow it. */
 @NullMarked
 package io.silkkv.node.cluster;
 

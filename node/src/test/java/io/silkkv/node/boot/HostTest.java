@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 class HostTest {
   @Test
   void onlyANodeBelowHalfACoreSaysThatItIsSmall() {
-    assertThat(Host.smallness(0.25).orElseThrow()).contains("small", "0.25 CPUs", "at least 0.5");
-    assertThat(Host.smallness(0.5)).isEmpty();
-    assertThat(Host.smallness(0)).as("an unknown quota").isEmpty();
+    assertThat(Host.sizeWarning(0.25).orElseThrow()).contains("small", "0.25 CPUs", "at least 0.5");
+    assertThat(Host.sizeWarning(0.5)).isEmpty();
+    assertThat(Host.sizeWarning(0)).as("an unknown quota").isEmpty();
   }
 }

@@ -8,7 +8,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.io.ReadableFile;
-import io.silkkv.node.config.Configs;
+import io.silkkv.node.platform.config.Configs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ class LocalMachineTest {
   }
 
   private static long bufferBytes(String... settings) {
-    return Options.directIo(Configs.with(settings)).bufferBytes();
+    return NodeOptions.directIo(Configs.with(settings)).bufferBytes();
   }
 
   private static LocalMachine machine(String... settings) {

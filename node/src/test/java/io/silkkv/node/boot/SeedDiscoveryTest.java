@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.node.KvNode;
-import io.silkkv.node.config.Capacity;
-import io.silkkv.node.config.ConfigException;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.NodeConfigLoader;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.platform.config.Capacity;
+import io.silkkv.node.platform.config.ConfigException;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.NodeConfigLoader;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.platform.fault.FaultHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -3,9 +3,9 @@ package io.silkkv.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.node.config.Capacity;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.platform.config.Capacity;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.NodeConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.silkkv.node.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.group.ApplyLag;
@@ -125,7 +125,7 @@ class ApplyLagTest extends TransactionFixture {
   }
 
   @Test
-  void oneSlowFollowerSlowsNobodyAndDoesNotKeepTheLead() {
+  void oneSlowFollowerSlowsNobodyAndDoesNotKeepTheLeadership() {
     SimulatedNode slow = followers.get(0);
     slow.diskTakes(SLOW_READ, Duration.ZERO);
     offer(Kind.CONDITION);

@@ -2,9 +2,9 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.PartSpan;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.Applied;
@@ -138,9 +138,9 @@ class BatchesTest extends TransactionFixture {
     assertThat(failedCondition(absent("h"), absent("z"), absent("a"))).isEqualTo(1);
     assertRefused(of(write(add("z", 1), add("a", 1))), Reason.NOT_A_NUMBER, "mutations[0]");
 
-    List<Span> spans = List.of(span("h"), span("y"));
+    List<PartSpan> spans = List.of(span("h"), span("y"));
     List<CompletableFuture<CommandResult>> votes =
-        IntStream.range(0, 2).mapToObj(part -> prepare(new Attempt(1, 1, 1), spans, part)).toList();
+        IntStream.range(0, 2).mapToObj(part -> prepare(new TransactionAttempt(1, 1, 1), spans, part)).toList();
     votes.forEach(this::await);
     assertThat(failedCondition(absent("y"), absent("a"))).as("behind a lock").isZero();
   }
@@ -182,8 +182,8 @@ class BatchesTest extends TransactionFixture {
 
   @Test
   void aRetryGetsTheVersionsOfABatchWhoseCoordinatorDiedAfterTheVotes() {
-    List<Span> spans = List.of(span("a"), span("z"));
-    Attempt attempt = new Attempt(1, 1, 1);
+    List<PartSpan> spans = List.of(span("a"), span("z"));
+    TransactionAttempt attempt = new TransactionAttempt(1, 1, 1);
     var home =
         sendPart(
             vote(attempt, spans, 0).placed(List.of(0)),

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.engine.testkit.Seeded;
@@ -173,7 +173,7 @@ class CorruptionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void soundFilesAreTrustedAgainAfterAReadErrorHasPassed(int nodes) {
+  void intactFilesAreTrustedAgainAfterAReadErrorHasPassed(int nodes) {
     start(nodes, true);
 
     replicas()
@@ -310,7 +310,7 @@ class CorruptionTest {
             .allMatch(
                 up ->
                     up.core().state().ready()
-                        && up.server().groups().stream().allMatch(GroupReplica::whole)
+                        && up.server().groups().stream().allMatch(GroupReplica::intact)
                         && cluster.map().shards().stream()
                             .allMatch(shard -> up.server().replica(shard.shardId()) != null));
   }

@@ -103,7 +103,7 @@ class DowntimeTest {
   }
 
   @Test
-  void wallClocksThatAreSetInTurnEndNoLifetime() {
+  void wallClocksThatAreSetInTurnEndNoTtl() {
     for (SimulatedNode node : cluster.nodes) {
       node.stepWallClock(DAY);
       world.run(Duration.ofSeconds(5));
@@ -193,12 +193,12 @@ class DowntimeTest {
     return cluster.leaderOf(cluster.map().find(bytes("a")).groupNumber()).orElseThrow();
   }
 
-  private void put(String key, Duration lifetime) {
+  private void put(String key, Duration ttl) {
     WriteRequest.Builder put = WriteRequest.newBuilder();
     put.addMutationsBuilder()
         .getExpiringPutBuilder()
         .setKey(bytes(key))
-        .setTtlMillis(lifetime.toMillis());
+        .setTtlMillis(ttl.toMillis());
     call(KvGrpc.getWriteMethod(), put.build());
   }
 

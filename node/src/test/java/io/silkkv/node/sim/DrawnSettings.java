@@ -1,7 +1,7 @@
 package io.silkkv.node.sim;
 
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.raftsm.sim.World;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.silkkv.node.sim;
 
 import io.silkkv.engine.api.CorruptionException;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ShardReplica;
@@ -97,14 +97,14 @@ final class Faults {
       case ONLY_SMALL_MESSAGES -> loseLargeMessages(victim, time);
       case FULL_DISK -> {
         victim.fill(anyVolume(), world.any(FREE_BYTES));
-        world.after(time, victim::makeRoom);
+        world.after(time, victim::freeSpace);
       }
       case FULL_DISK_IN_A_WRITE -> victim.fillUnderATable(time);
       case IO_ERROR -> victim.failSoon(world.any(CHANGES));
       case DEAD_VOLUME -> victim.failVolume(anyVolume(), time);
       case STALLED_DISK -> victim.running().ifPresent(up -> up.host().stallLogs(time));
       case SLOW_DISKS -> Stream.of(victim, anyNode).forEach(node -> slowDisk(node, time));
-      case STALLED_JOBS -> victim.stallJobs(world.any(List.of(Lane.FLUSH, Lane.L0)), time);
+      case STALLED_JOBS -> victim.stallJobs(world.any(List.of(JobPool.FLUSH, JobPool.L0)), time);
       case HANGING_CALL -> victim.hang(anyVolume().resolve("hangs.sst"), time.multipliedBy(4));
       case LOST_DISK ->
           ifSafe(() -> world.note("lost: " + victim.swap(victim.blankDisk()).label()));
@@ -162,14 +162,14 @@ final class Faults {
 
   /** From the victim, to and from it, or between all nodes. Heartbeats and votes pass. */
   private void loseLargeMessages(SimulatedNode victim, Duration time) {
-    int mostBytes = world.any(List.of(64, 300, 1_400));
+    int maxBytes = world.any(List.of(64, 300, 1_400));
     boolean bothWays = world.random().nextBoolean();
     for (SimulatedNode from : world.random().nextInt(4) == 0 ? cluster.nodes : List.of(victim)) {
       for (SimulatedNode to : cluster.nodes) {
         if (!to.equals(from)) {
-          world.passOnly(mostBytes, from.name, to.name);
+          world.passOnly(maxBytes, from.name, to.name);
           if (bothWays) {
-            world.passOnly(mostBytes, to.name, from.name);
+            world.passOnly(maxBytes, to.name, from.name);
           }
         }
       }

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
-import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.sim.World;
+import io.silkkv.raftsm.status.ReplicaState;
 import io.silkkv.router.Group;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -27,14 +27,14 @@ final class Invariants {
   private static final Duration PERIOD = Duration.ofMillis(500);
 
   /** Of a leader that lacks data, beside a replica that could take over. */
-  private static final int PATIENT_LOOKS = 30;
+  private static final int TOLERATED_POLLS = 30;
 
   private final SimulatedCluster cluster;
   private final World world;
   private final List<Key> keys;
 
   /** By peer and group. */
-  private Map<String, Integer> unfitLooks = Map.of();
+  private Map<String, Integer> unfitPolls = Map.of();
 
   Invariants(SimulatedCluster cluster, List<Key> keys) {
     this.cluster = cluster;
@@ -50,16 +50,16 @@ final class Invariants {
     cluster.nodes.stream()
         .filter(node -> !node.hasRotted())
         .flatMap(node -> node.running().stream())
-        .forEach(this::filesAreSound);
+        .forEach(this::filesAreIntact);
   }
 
   /**
    * A repair must not hide that the product has damaged its own files. Files on a dead volume count
    * as damaged.
    */
-  private void filesAreSound(Running up) {
+  private void filesAreIntact(Running up) {
     for (GroupReplica group : up.server().groups()) {
-      String damage = group.whole() ? "" : group.state().repair().damage();
+      String damage = group.intact() ? "" : group.state().repair().damage();
       if (damage.startsWith("corrupt file") && !damage.contains("] is dead")) {
         world.found(up.peerId() + " is damaged on a sound disk: " + damage);
       }
@@ -100,16 +100,16 @@ final class Invariants {
             && running.stream().noneMatch(up -> up.host().isPaused() || up.host().logsStall());
     for (Running up : running) {
       for (GroupReplica group : up.server().groups()) {
-        if (calm && group.leads() && !group.whole() && hasFitSuccessor(group, running)) {
+        if (calm && group.leads() && !group.intact() && hasFitSuccessor(group, running)) {
           String who = up.peerId() + " leads group " + group.number();
-          now.put(who, unfitLooks.getOrDefault(who, 0) + 1);
-          if (now.get(who) == PATIENT_LOOKS) {
+          now.put(who, unfitPolls.getOrDefault(who, 0) + 1);
+          if (now.get(who) == TOLERATED_POLLS) {
             world.found("leader in repair: " + who + " beside a whole replica");
           }
         }
       }
     }
-    unfitLooks = now;
+    unfitPolls = now;
   }
 
   private static boolean hasFitSuccessor(GroupReplica leader, List<Running> running) {
@@ -120,7 +120,7 @@ final class Invariants {
             .anyMatch(
                 other ->
                     other != null
-                        && other.whole()
+                        && other.intact()
                         && other.state().appliedIndex() >= leader.state().appliedIndex() - 1);
   }
 

@@ -30,7 +30,7 @@ final class Key {
     LEASE
   }
 
-  private static final Duration LIFETIME = Duration.ofSeconds(8);
+  private static final Duration TTL = Duration.ofSeconds(8);
   private static final int THINK_MILLIS = 5_000;
 
   /** So often, a write is part of a transaction with a key in any shard. */
@@ -97,7 +97,7 @@ final class Key {
     if (!stopped) {
       sent++;
       sentAt = world.now();
-      livesUntil.add(sentAt + (long) (LIFETIME.toNanos() / (1 + SimulatedNode.DRIFT)) - 2_000_000);
+      livesUntil.add(sentAt + (long) (TTL.toNanos() / (1 + SimulatedNode.DRIFT)) - 2_000_000);
       write();
     }
   }
@@ -141,7 +141,7 @@ final class Key {
           .getExpiringPutBuilder()
           .setKey(name)
           .setValue(value(sent))
-          .setTtlMillis(LIFETIME.toMillis());
+          .setTtlMillis(TTL.toMillis());
     } else if (deletes(sent)) {
       mutation.getDeleteBuilder().setKey(name);
     } else {

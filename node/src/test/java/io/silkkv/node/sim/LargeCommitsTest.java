@@ -48,7 +48,7 @@ class LargeCommitsTest extends TransactionFixture {
   }
 
   @Test
-  void aCommitStaysWholeThroughASplitAMergeAndAPowerCut() {
+  void aCommitStaysAtomicThroughASplitAMergeAndAPowerCut() {
     long left = shardOf("a");
     var first = halfway(1);
     cluster.call(
@@ -58,7 +58,7 @@ class LargeCommitsTest extends TransactionFixture {
         answer -> {});
     assertThat(world.runUntil(() -> first.isDone() && shardOf("c") != left, Duration.ofMinutes(1)))
         .isTrue();
-    assertWholeAndAppliedOnce(1);
+    assertAtomicAndAppliedOnce(1);
 
     var second = halfway(2);
     cluster.call(
@@ -70,11 +70,11 @@ class LargeCommitsTest extends TransactionFixture {
             world.runUntil(
                 () -> second.isDone() && shardOf("a") == shardOf("c"), Duration.ofMinutes(1)))
         .isTrue();
-    assertWholeAndAppliedOnce(2);
+    assertAtomicAndAppliedOnce(2);
 
     var unused = halfway(3);
     cluster.nodes.forEach(node -> node.stop(true, Duration.ofSeconds(1)));
-    assertWholeAndAppliedOnce(3);
+    assertAtomicAndAppliedOnce(3);
   }
 
   private long shardOf(String key) {
@@ -92,7 +92,7 @@ class LargeCommitsTest extends TransactionFixture {
     return reply;
   }
 
-  private void assertWholeAndAppliedOnce(long sequence) {
+  private void assertAtomicAndAppliedOnce(long sequence) {
     world.run(Duration.ofSeconds(30));
     assertThat(snapshot("a-count", "d").stream().distinct()).hasSize(1);
     var repeated = call(commit(counted(sequence)));

@@ -1,10 +1,10 @@
 package io.silkkv.node.sim;
 
-import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
-import io.silkkv.node.config.Configs;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Configs;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.raftsm.sim.World;
 import java.util.HashMap;
 import java.util.List;

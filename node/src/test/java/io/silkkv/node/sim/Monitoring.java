@@ -1,8 +1,8 @@
 package io.silkkv.node.sim;
 
 import io.silkkv.node.NodeCore;
-import io.silkkv.node.admin.AdminHttp;
-import io.silkkv.node.admin.NodeMetrics;
+import io.silkkv.node.observe.http.AdminHttp;
+import io.silkkv.node.observe.metrics.NodeMetrics;
 import io.silkkv.v1.ConsoleGrpc;
 import io.silkkv.v1.ExplainPlacementRequest;
 import io.silkkv.v1.GetVitalsRequest;

@@ -21,7 +21,7 @@ import java.util.List;
 
 /** Gives commands at any moment, and never waits for their end. Many are refused. */
 final class Operator {
-  private static final int MOST_SHARDS = 10;
+  private static final int MAX_SHARDS = 10;
 
   private final SimulatedCluster cluster;
   private final World world;
@@ -91,7 +91,7 @@ final class Operator {
     ShardMap map = cluster.map();
     if (!boundaries.isEmpty()) {
       toggle(map, world.any(boundaries));
-    } else if (world.random().nextInt(MOST_SHARDS) < map.shards().size() - 2) {
+    } else if (world.random().nextInt(MAX_SHARDS) < map.shards().size() - 2) {
       merge(map, world.any(map.shards()));
     } else {
       split(map);
@@ -120,7 +120,7 @@ final class Operator {
 
   private void split(ShardMap map) {
     ByteString at = ByteString.copyFromUtf8(Character.toString('b' + world.random().nextInt(24)));
-    if (map.shards().size() < MOST_SHARDS) {
+    if (map.shards().size() < MAX_SHARDS) {
       split(map, at);
     }
   }

@@ -3,9 +3,9 @@ package io.silkkv.node.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.silkkv.node.diagnosis.Inquiry;
-import io.silkkv.node.diagnosis.Members;
-import io.silkkv.node.rpc.count.CallCounters;
+import io.silkkv.node.observe.diagnosis.ClusterMembers;
+import io.silkkv.node.observe.diagnosis.Inquiry;
+import io.silkkv.node.serve.rpc.count.CallCounters;
 import io.silkkv.v1.Absence;
 import io.silkkv.v1.Cause;
 import io.silkkv.v1.DiagnosticsGrpc;
@@ -36,7 +36,7 @@ class RecordingTest extends SettingsFixture {
 
   private Inquiry inquiry() {
     return new Inquiry(
-        Members.of(cluster.map()), this::recording, () -> Instant.ofEpochMilli(now()), true);
+        ClusterMembers.of(cluster.map()), this::recording, () -> Instant.ofEpochMilli(now()), true);
   }
 
   private CompletableFuture<Inquiry.Answer> recording(String node, GetRecordingRequest request) {

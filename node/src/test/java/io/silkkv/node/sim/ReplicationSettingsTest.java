@@ -2,10 +2,10 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.raftsm.LaneFigures;
 import io.silkkv.raftsm.ReplicaServer;
-import io.silkkv.raftsm.ReplicaState;
-import io.silkkv.raftsm.WriteLanes;
+import io.silkkv.raftsm.propose.LaneStatistics;
+import io.silkkv.raftsm.propose.WriteLanes;
+import io.silkkv.raftsm.status.ReplicaState;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
@@ -70,7 +70,7 @@ class ReplicationSettingsTest extends SettingsFixture {
   }
 
   private int mostInFlight(
-      Function<WriteLanes, LaneFigures> lane, int valueBytes, String... settings) {
+      Function<WriteLanes, LaneStatistics> lane, int valueBytes, String... settings) {
     startOne(settings);
     leader.diskTakes(Duration.ZERO, SLOW_SYNC);
     String value = "v".repeat(valueBytes);
@@ -206,7 +206,7 @@ class ReplicationSettingsTest extends SettingsFixture {
     return timeUntil(
         () ->
             server.group(DATA) != null
-                && server.group(DATA).whole()
+                && server.group(DATA).intact()
                 && server.group(DATA).state().appliedIndex() >= end);
   }
 }

@@ -2,8 +2,8 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.node.request.RequestClass;
-import io.silkkv.node.request.RequestFigures;
+import io.silkkv.node.net.request.RequestClass;
+import io.silkkv.node.net.request.RequestStatistics;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.StreamCall;
@@ -57,7 +57,7 @@ class RequestSettingsTest extends SettingsFixture {
     world.after(
         Duration.ofMillis(500),
         () ->
-            seen.complete(new Hang(figures(RequestClass.DISK_READ).running(), !recent.isEmpty())));
+            seen.complete(new Hang(statistics(RequestClass.DISK_READ).running(), !recent.isEmpty())));
     return await(seen);
   }
 
@@ -71,7 +71,7 @@ class RequestSettingsTest extends SettingsFixture {
     startOne(settings);
     succeed(putOf("key", "v".repeat(1 << 10)));
     succeed(getOf("key"));
-    return List.of(group().lanes().large().entries(), figures(RequestClass.LONG_READ).served());
+    return List.of(group().lanes().large().entries(), statistics(RequestClass.LONG_READ).served());
   }
 
   @Test
@@ -94,7 +94,7 @@ class RequestSettingsTest extends SettingsFixture {
     startOne(settings);
     store(1, i -> LONG_VALUE);
     assertThat(failuresOf(4, calls)).isEmpty();
-    return figures(kind).stolen();
+    return statistics(kind).stolen();
   }
 
   @ParameterizedTest
@@ -118,10 +118,10 @@ class RequestSettingsTest extends SettingsFixture {
     store(100, i -> "v".repeat(100 - key(i).length()));
     StreamReply reply = succeed(StreamCall.newBuilder().setScan(ScanRequest.getDefaultInstance()));
     assertThat(reply.getScan().getEntriesCount()).isEqualTo(100);
-    return figures(RequestClass.DISK_READ).requeued();
+    return statistics(RequestClass.DISK_READ).requeued();
   }
 
-  private RequestFigures figures(RequestClass kind) {
+  private RequestStatistics statistics(RequestClass kind) {
     return up().core().data().requests().stream()
         .filter(each -> each.kind() == kind)
         .findAny()

@@ -3,11 +3,11 @@ package io.silkkv.node.sim;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
-import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.sim.World;
@@ -83,7 +83,7 @@ public final class ReshapeSimulation {
     Watcher watcher = new Watcher(cluster, keys);
     Invariants invariants = new Invariants(cluster, keys);
     keys.forEach(Key::start);
-    await("the start", () -> isWhole());
+    await("the start", () -> isIntact());
     world.every(() -> world.between(1, 40), this::pressParent);
     for (int round = 0; round < RACES; round += stride) {
       cutsAfterParentFlush = true;
@@ -121,7 +121,7 @@ public final class ReshapeSimulation {
           if (map.shards().size() != shards && map.atRest(shardAt(MIDDLE))) {
             request.run();
           }
-          return map.shards().size() == shards && isWhole();
+          return map.shards().size() == shards && isIntact();
         });
     boolean crashed = stepsLeft[0] <= 0;
     stepsLeft[0] = 0;
@@ -190,7 +190,7 @@ public final class ReshapeSimulation {
         .ifPresent(node -> cluster.call(node, method, request, answer -> {}));
   }
 
-  private boolean isWhole() {
+  private boolean isIntact() {
     return cluster.running().size() == cluster.nodes.size()
         && cluster.running().stream().allMatch(this::holdsAll);
   }

@@ -1,13 +1,13 @@
 package io.silkkv.node.sim;
 
-import io.silkkv.engine.CheckedDigest;
-import io.silkkv.engine.EngineInspector;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.tools.CheckedDigest;
+import io.silkkv.engine.tools.EngineInspector;
 import io.silkkv.engine.volume.OfflineFileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;

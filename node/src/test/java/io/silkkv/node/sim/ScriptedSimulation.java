@@ -1,8 +1,8 @@
 package io.silkkv.node.sim;
 
-import io.silkkv.engine.EngineOptions;
-import io.silkkv.node.config.Setting;
-import io.silkkv.node.rpc.count.CallCounters;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.node.serve.rpc.count.CallCounters;
 import io.silkkv.raftsm.sim.Processor;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.v1.Reason;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * ClusterSimulation}.
  */
 public final class ScriptedSimulation implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration DOWNTIME = Duration.ofSeconds(3);
 
   public final SimulatedCluster cluster;
@@ -115,7 +115,7 @@ public final class ScriptedSimulation implements AutoCloseable {
   public void await(String what, BooleanSupplier done) {
     long began = world.now();
     while (world.findings().isEmpty() && !done.getAsBoolean()) {
-      if (world.since(began).compareTo(PATIENCE) > 0) {
+      if (world.since(began).compareTo(TIMEOUT) > 0) {
         world.found("waited in vain for " + what);
       }
       world.run(Duration.ofMillis(100));

@@ -3,12 +3,12 @@ package io.silkkv.node.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
-import io.silkkv.node.config.Configs;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Configs;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.sim.World;
@@ -40,7 +40,7 @@ abstract class SettingsFixture extends TransactionFixture {
   /** The number of the data shard, and of its group. */
   static final long DATA = 2;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private @Nullable ProductLog log;
 
@@ -102,7 +102,7 @@ abstract class SettingsFixture extends TransactionFixture {
     long began = world.now();
     while (!done.getAsBoolean()) {
       assertThat(world.findings()).isEmpty();
-      assertThat(world.since(began)).as("the wait").isLessThan(PATIENCE);
+      assertThat(world.since(began)).as("the wait").isLessThan(TIMEOUT);
       world.run(Duration.ofMillis(20));
     }
     return world.since(began);

@@ -2,7 +2,7 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.v1.Mutation;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -7,9 +7,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.silkkv.node.boot.Options;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.boot.NodeOptions;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.sim.Disk;
@@ -84,7 +84,7 @@ public final class SimulatedCluster {
     this.world = world;
     this.layout = layout;
     this.config = layout.config(layout.nodes().get(0), false, false);
-    this.newest = Options.initialMap(config);
+    this.newest = NodeOptions.initialMap(config);
     this.outside = new Host(world, "outside", 1);
     this.nodes = layout.nodes().stream().map(name -> new SimulatedNode(this, name)).toList();
     nodes.forEach(node -> world.every(() -> world.between(100, 2_000), node::supervise));
@@ -133,8 +133,8 @@ public final class SimulatedCluster {
   }
 
   /** The nodes may found their cluster again. Maps of the present one count no more. */
-  void forgetFounding() {
-    earlier.add(newest.foundingId());
+  void forgetIncarnation() {
+    earlier.add(newest.incarnationId());
     founded = false;
     shards.clear();
     forgetDisks();
@@ -147,13 +147,13 @@ public final class SimulatedCluster {
     disks.clear();
   }
 
-  boolean hasEarlierFounding() {
+  boolean hasEarlierIncarnation() {
     return !earlier.isEmpty();
   }
 
   /** A node has read a map. */
   void learn(ShardMap map) {
-    if (earlier.contains(map.foundingId())) {
+    if (earlier.contains(map.incarnationId())) {
       return;
     }
     if (!founded || map.version() > newest.version()) {
@@ -300,7 +300,7 @@ public final class SimulatedCluster {
                 .map(up -> up.server().group(group.number()))
                 .orElse(null);
         if (member == null
-            || !member.whole()
+            || !member.intact()
             || !member.members().voters().equals(group.wanted())) {
           return Optional.of(replica.peerId() + " is not ready, or lacks group " + group.number());
         }

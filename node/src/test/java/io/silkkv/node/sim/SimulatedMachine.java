@@ -3,24 +3,24 @@ package io.silkkv.node.sim;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.SeveralVolumes;
 import io.silkkv.engine.SteppedEngines;
 import io.silkkv.engine.io.IoCounters;
-import io.silkkv.engine.volume.Space;
+import io.silkkv.engine.options.EngineSettings;
+import io.silkkv.engine.volume.VolumeSpace;
 import io.silkkv.engine.volume.Volumes;
-import io.silkkv.node.runtime.EventLoops;
-import io.silkkv.node.runtime.Machine;
-import io.silkkv.node.runtime.Mount;
-import io.silkkv.raftsm.PeerChannels;
-import io.silkkv.raftsm.ReplicaListener;
+import io.silkkv.node.platform.EventLoops;
+import io.silkkv.node.platform.Machine;
+import io.silkkv.node.platform.disk.Mount;
 import io.silkkv.raftsm.ReplicaServer;
-import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.SimulatedServer;
+import io.silkkv.raftsm.member.PeerChannels;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.Ports;
+import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,7 +108,7 @@ final class SimulatedMachine implements Machine, EventLoops {
   public Volumes startVolumes(
       EngineResources resources,
       Path root,
-      Supplier<Space> rootSpace,
+      Supplier<VolumeSpace> rootSpace,
       List<SeveralVolumes.Disk> others,
       Volumes.Options options)
       throws IOException {
@@ -124,9 +124,9 @@ final class SimulatedMachine implements Machine, EventLoops {
       EngineSettings engine,
       ReplicaListener listener,
       PeerChannels channels,
-      LongSupplier room,
-      LongSupplier logRoom)
+      LongSupplier usableBytes,
+      LongSupplier logSpace)
       throws IOException {
-    return server.startReplicas(options, resources, engine, listener, channels, room, logRoom);
+    return server.startReplicas(options, resources, engine, listener, channels, usableBytes, logSpace);
   }
 }

@@ -6,21 +6,21 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
-import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.node.NodeCore;
-import io.silkkv.node.boot.Arrival;
 import io.silkkv.node.boot.Closers;
+import io.silkkv.node.boot.DirectoryClaim;
 import io.silkkv.node.boot.StartSteps;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.founding.Lobby;
-import io.silkkv.node.runtime.DiskCalls;
-import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.node.storage.DataDirectory;
-import io.silkkv.node.transport.CallContexts;
+import io.silkkv.node.cluster.incarnation.FirstStartEndpoint;
+import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.net.transport.CallContexts;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.disk.DiskCalls;
+import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.node.platform.storage.DataDirectory;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.SimulatedServer;
 import io.silkkv.raftsm.sim.Disk;
@@ -88,7 +88,7 @@ final class SimulatedNode {
   private @Nullable SimulatedServer server;
   private @Nullable Running running;
 
-  private @Nullable Lobby waiting;
+  private @Nullable FirstStartEndpoint waiting;
   private long downUntil;
 
   /** Whether the last process ended by itself, and not by a power cut. */
@@ -307,7 +307,7 @@ final class SimulatedNode {
   }
 
   /** The flushes or compactions of the present process stand still. */
-  void stallJobs(Lane lane, Duration time) {
+  void stallJobs(JobPool lane, Duration time) {
     running().ifPresent(up -> server.stall(lane, time));
   }
 
@@ -320,7 +320,7 @@ final class SimulatedNode {
         .ifPresent(
             up -> {
               world.after(time, up.core().volumes().data().mount().announce("fsync", file));
-              server.stall(Lane.FLUSH, time);
+              server.stall(JobPool.FLUSH, time);
               diskFailed |= time.compareTo(HARMLESS_HANG) > 0;
             });
   }
@@ -353,19 +353,19 @@ final class SimulatedNode {
         call -> {
           if (due.test(call)) {
             SimulatedMount.VOLUMES.forEach(volume -> fill(volume, 0));
-            world.after(time, this::makeRoom);
+            world.after(time, this::freeSpace);
           }
           return false;
         });
   }
 
-  void makeRoom() {
+  void freeSpace() {
     quotas.clear();
   }
 
   /** No fault of the machine is left or to come. */
   void heal() {
-    makeRoom();
+    freeSpace();
     downUntil = 0;
     if (host != null && host.isAlive()) {
       files.heal();
@@ -375,7 +375,7 @@ final class SimulatedNode {
 
   private void boot(Host process, Disk mounted, FileSystem faulty, NodeConfig config) {
     var mount = new SimulatedMount(process, new DiskCalls(faulty), mounted.files(), quotas);
-    server = new SimulatedServer(process, mounted, this::makeRoom);
+    server = new SimulatedServer(process, mounted, this::freeSpace);
     var machine = new SimulatedMachine(process, mount, cluster.ports, server);
     FaultHandler[] faults = new FaultHandler[1];
     faults[0] = new FaultHandler(code -> stopsItself(process, mount, faults[0].fault()));
@@ -414,8 +414,8 @@ final class SimulatedNode {
       Runnable then,
       Consumer<Throwable> failed)
       throws IOException {
-    DataDirectory directory = Arrival.open(config, machine, new IoCounters());
-    Lobby lobby = Arrival.lobby(config, directory, machine, cluster.quiet);
+    DataDirectory directory = DirectoryClaim.open(config, machine, new IoCounters());
+    FirstStartEndpoint lobby = DirectoryClaim.lobby(config, directory, machine, cluster.quiet);
     waiting = lobby;
     if (lobby == null) {
       directory.close();
@@ -468,7 +468,7 @@ final class SimulatedNode {
             .isPresent();
     boolean excused =
         diskFailed || mount.hasRefusedMetadata() || (!informed && why.contains(" is CLOSED"));
-    if ((cluster.hasEarlierFounding() && why.contains("was founded twice"))
+    if ((cluster.hasEarlierIncarnation() && why.contains("was founded twice"))
         || why.contains("this node lists")) {
       lastWords = why;
     } else if (process.isAlive() && !excused) {

@@ -54,7 +54,7 @@ class SlowNodeTest {
   }
 
   @Test
-  void aStarvedNodeGivesUpItsLeadsAndGetsNoneBackForAWhile() {
+  void aStarvedNodeGivesUpItsLeadershipsAndGetsNoneBackForAWhile() {
     for (int i = 0; i < 30; i++) {
       victim.running().orElseThrow().host().pause(Duration.ofMillis(400));
       world.run(Duration.ofMillis(500));
@@ -69,7 +69,7 @@ class SlowNodeTest {
   }
 
   @Test
-  void leadsGoToTheNodeThatReachesBothEndsOfACutLink() {
+  void leadershipsGoToTheNodeThatReachesBothEndsOfACutLink() {
     List<SimulatedNode> others =
         cluster.nodes.stream().filter(node -> !node.equals(victim)).toList();
     world.cut(victim.name, others.get(0).name);

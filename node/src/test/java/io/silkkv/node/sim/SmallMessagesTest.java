@@ -85,7 +85,7 @@ class SmallMessagesTest extends TransactionFixture {
   }
 
   @Test
-  void writesResumeWithinThreeSecondsAndTheLeadStaysAway() {
+  void writesResumeWithinThreeSecondsAndTheLeadershipStaysAway() {
     loseLargeMessagesOf(old);
 
     assertThat(putLarge()).isLessThan(Duration.ofSeconds(3));
@@ -112,7 +112,7 @@ class SmallMessagesTest extends TransactionFixture {
   }
 
   @Test
-  void aLeadThatIsGivenBackLeavesAgain() {
+  void aLeadershipThatIsGivenBackLeavesAgain() {
     loseLargeMessagesOf(old);
     var unused = putLarge();
     world.run(Duration.ofSeconds(1));

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.StepCodec;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.router.KeyText;
 import io.silkkv.v1.Applied;
@@ -77,8 +77,8 @@ class StrandedLocksTest extends TransactionFixture {
   @Test
   void aLockedRangeStopsReadsAndWritesAtBothItsEnds() {
     strand("f");
-    List<Span> spans = List.of(Span.before(Slice.utf8("b"), Slice.utf8("d")), span("z"));
-    var step = new Prepare(new Attempt(1, 1000, 1), spans, 0, 0, List.of(), Prepare.Mode.BUDGETED);
+    List<PartSpan> spans = List.of(PartSpan.before(Slice.utf8("b"), Slice.utf8("d")), span("z"));
+    var step = new Prepare(new TransactionAttempt(1, 1000, 1), spans, 0, 0, List.of(), Prepare.Mode.BUDGETED);
     var range = Mutation.DeleteRange.newBuilder().setStart(bytes("b")).setEnd(bytes("d"));
     call(
         StreamCall.newBuilder()
@@ -178,7 +178,7 @@ class StrandedLocksTest extends TransactionFixture {
   }
 
   @Test
-  void aWriteThatWaitsBehindASoundNodeKeepsACertainOutcome() {
+  void aWriteThatWaitsBehindAHealthyNodeKeepsACertainOutcome() {
     strand("c");
     SimulatedNode leader = cluster.leaderOf(2).orElseThrow();
     contacts = contacts.stream().filter(node -> !node.equals(leader)).toList();
@@ -245,7 +245,7 @@ class StrandedLocksTest extends TransactionFixture {
   }
 
   private void lock(String key, long attempt) {
-    assertThat(await(prepare(new Attempt(1, attempt, 1), List.of(span(key), span("z")), 0)))
+    assertThat(await(prepare(new TransactionAttempt(1, attempt, 1), List.of(span(key), span("z")), 0)))
         .isInstanceOf(CommandResult.Prepared.class);
   }
 

@@ -2,9 +2,9 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.scheduler.Lane;
-import io.silkkv.engine.volume.VolumeFigures;
-import io.silkkv.node.control.NodeState;
+import io.silkkv.engine.scheduler.JobPool;
+import io.silkkv.engine.volume.VolumeStatistics;
+import io.silkkv.node.serve.ready.NodeState;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.v1.HealthStatus;
 import io.silkkv.v1.Reason;
@@ -35,9 +35,9 @@ class StuckLeaderTest extends SettingsFixture {
   }
 
   @Test
-  void aLeaderWhoseFlushesStandStillGivesUpTheLeadUntilTheyGoOn() {
+  void aLeaderWhoseFlushesStandStillGivesUpTheLeadershipUntilTheyGoOn() {
     startThree(SMALL_MEMTABLES);
-    leader.stallJobs(Lane.FLUSH, Duration.ofSeconds(100));
+    leader.stallJobs(JobPool.FLUSH, Duration.ofSeconds(100));
     writeUntilRefused();
 
     assertThat(timeUntil(this::hasMoved)).isLessThan(Duration.ofSeconds(6));
@@ -55,10 +55,10 @@ class StuckLeaderTest extends SettingsFixture {
   }
 
   @Test
-  void theLeadStaysWhenAllReplicasAreBehind() {
+  void theLeadershipStaysWhenAllReplicasAreBehind() {
     startThree(SMALL_MEMTABLES);
     long term = group().term();
-    cluster.nodes.forEach(node -> node.stallJobs(Lane.FLUSH, FOR_GOOD));
+    cluster.nodes.forEach(node -> node.stallJobs(JobPool.FLUSH, FOR_GOOD));
     writeUntilRefused();
     seconds(60);
 
@@ -70,7 +70,7 @@ class StuckLeaderTest extends SettingsFixture {
   }
 
   @Test
-  void aLeaderWithAFullDiskGivesUpTheLead() {
+  void aLeaderWithAFullDiskGivesUpTheLeadership() {
     startThree();
     leader.fill(SimulatedMount.DATA, SimulatedNode.IN_RESERVE);
 
@@ -82,7 +82,7 @@ class StuckLeaderTest extends SettingsFixture {
   }
 
   @Test
-  void aCallThatHangsMovesTheLeadIsNamedAndEndsTheNodeAfterAMinute() {
+  void aCallThatHangsMovesTheLeadershipIsNamedAndEndsTheNodeAfterAMinute() {
     startThree();
     Host process = up().host();
     leader.hang(TABLE, FOR_GOOD);
@@ -149,8 +149,8 @@ class StuckLeaderTest extends SettingsFixture {
     Host process = up().host();
     leader.hang(SimulatedMount.TABLES.resolve("tables").resolve(file), time);
     seconds(70);
-    assertThat(state(leader).volumes().get(1).tables().figures().state())
-        .isEqualTo(VolumeFigures.State.DEAD);
+    assertThat(state(leader).volumes().get(1).tables().statistics().state())
+        .isEqualTo(VolumeStatistics.State.DEAD);
     seconds(70);
     return process.isAlive();
   }

@@ -11,12 +11,12 @@ import io.grpc.MethodDescriptor;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.Seeded;
-import io.silkkv.node.config.Setting;
-import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.ResultCodec;
-import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.StepCodec;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.v1.Applied;
@@ -115,12 +115,12 @@ abstract class TransactionFixture {
   }
 
   /** Plays a coordinator that asks one part to put its key, and dies. */
-  CompletableFuture<CommandResult> prepare(Attempt attempt, List<Span> spans, int part) {
+  CompletableFuture<CommandResult> prepare(TransactionAttempt attempt, List<PartSpan> spans, int part) {
     return sendPart(
         vote(attempt, spans, part), write(put(spans.get(part).first().toUtf8(), "voted")));
   }
 
-  static TransactionStep.Prepare vote(Attempt attempt, List<Span> spans, int part) {
+  static TransactionStep.Prepare vote(TransactionAttempt attempt, List<PartSpan> spans, int part) {
     return new TransactionStep.Prepare(
         attempt, spans, part, 0, List.of(), TransactionStep.Prepare.Mode.BUDGETED);
   }
@@ -279,8 +279,8 @@ abstract class TransactionFixture {
         .setAcknowledgedBelow(1);
   }
 
-  static Span span(String key) {
-    return new Span(Slice.utf8(key), Slice.utf8(key));
+  static PartSpan span(String key) {
+    return new PartSpan(Slice.utf8(key), Slice.utf8(key));
   }
 
   static ByteString bytes(String text) {

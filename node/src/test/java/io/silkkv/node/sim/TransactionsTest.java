@@ -2,12 +2,12 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.node.latency.LatencyHistogram;
-import io.silkkv.node.latency.Stage;
-import io.silkkv.node.rpc.call.CallKind;
-import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.node.platform.latency.LatencyHistogram;
+import io.silkkv.node.platform.latency.Stage;
+import io.silkkv.node.serve.rpc.call.CallKind;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.PartSpan;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Test;
  * shard.
  */
 class TransactionsTest extends TransactionFixture {
-  private static final Attempt ABANDONED = new Attempt(1, 1, 1);
-  private static final List<Span> SPANS = List.of(span("a"), span("z"));
+  private static final TransactionAttempt ABANDONED = new TransactionAttempt(1, 1, 1);
+  private static final List<PartSpan> SPANS = List.of(span("a"), span("z"));
   private static final Duration HALF_A_SECOND = Duration.ofMillis(500);
 
   @Test

@@ -1,7 +1,7 @@
 package io.silkkv.node.sim;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.router.NodeInfo;

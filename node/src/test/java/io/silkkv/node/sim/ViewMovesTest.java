@@ -2,7 +2,7 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.ChangeReplicasRequest;
@@ -22,7 +22,7 @@ class ViewMovesTest extends ViewFixture {
   }
 
   @Test
-  void aViewKeepsItsMomentWhenTheLeadMovesButLearnsOfWritesAtTheNewLeader() {
+  void aViewKeepsItsMomentWhenTheLeadershipMovesButLearnsOfWritesAtTheNewLeader() {
     set("1", "a", "b", "z");
     PinnedView view = open(PinnedView.getDefaultInstance());
     assertThat(values(read(view, "a"))).containsExactly("1");

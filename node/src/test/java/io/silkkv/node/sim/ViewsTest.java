@@ -3,8 +3,8 @@ package io.silkkv.node.sim;
 import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.node.config.Setting;
-import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.node.platform.config.Setting;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.MergeShardsRequest;
@@ -186,8 +186,8 @@ class ViewsTest extends ViewFixture {
   @Test
   void aViewShowsACommitThatIsStillLocks() {
     var spans = List.of(span("a"), span("z"));
-    await(prepare(new Attempt(1, 1, 1), spans, 0));
-    await(prepare(new Attempt(1, 1, 1), spans, 1));
+    await(prepare(new TransactionAttempt(1, 1, 1), spans, 0));
+    await(prepare(new TransactionAttempt(1, 1, 1), spans, 1));
 
     PinnedView view = open(PinnedView.getDefaultInstance());
     assertThat(values(read(view, "b"))).containsExactly("");
@@ -233,7 +233,7 @@ class ViewsTest extends ViewFixture {
   }
 
   @Test
-  void aLineOfWritersStarvesNoSnapshotAndNoSnapshotDelaysOtherKeys() {
+  void aQueueOfWritersStarvesNoSnapshotAndNoSnapshotDelaysOtherKeys() {
     for (int i = 0; i < 12; i++) {
       repeat(() -> commit(write(add("h", -1), add("n", 1))));
     }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
-import io.silkkv.node.watch.ModelWatcher;
+import io.silkkv.node.serve.watch.ModelWatcher;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.WatchChange;

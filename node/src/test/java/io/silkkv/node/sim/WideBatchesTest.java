@@ -2,9 +2,9 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.PartSpan;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
@@ -23,7 +23,7 @@ class WideBatchesTest extends TransactionFixture {
       IntStream.range(100, 170).mapToObj(i -> "k" + i).toList();
 
   private static final String[] ALL = KEYS.toArray(String[]::new);
-  private static final List<Span> SPANS = KEYS.stream().map(TransactionFixture::span).toList();
+  private static final List<PartSpan> SPANS = KEYS.stream().map(TransactionFixture::span).toList();
 
   @Override
   Layout layout() {
@@ -52,7 +52,7 @@ class WideBatchesTest extends TransactionFixture {
   /** Plays a coordinator that asks some parts and dies, and waits for their end. */
   private void abandon(long number, IntStream parts) {
     assertThat(world.runUntil(() -> intents() == 0, Duration.ofSeconds(10))).isTrue();
-    Attempt attempt = new Attempt(1, number, 1);
+    TransactionAttempt attempt = new TransactionAttempt(1, number, 1);
     List<CompletableFuture<CommandResult>> votes =
         parts
             .mapToObj(i -> sendPart(vote(attempt, SPANS, i).rooted(), write(put(ALL[i], "voted"))))

@@ -19,9 +19,9 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
-import io.silkkv.engine.NativeLibraries;
-import io.silkkv.engine.NativeLibraryException;
 import io.silkkv.engine.api.Quantities;
+import io.silkkv.engine.tools.NativeLibraries;
+import io.silkkv.engine.tools.NativeLibraryException;
 import java.util.Arrays;
 import java.util.Timer;
 import java.util.concurrent.ExecutorService;
@@ -38,7 +38,7 @@ class ArchitectureTest {
   private static final String ROUTER = "io.silkkv.router..";
   private static final String WIRE = "io.silkkv.v1..";
   private static final String NODE = "io.silkkv.node..";
-  private static final String REQUEST_PATH = "io.silkkv.node.rpc";
+  private static final String REQUEST_PATH = "io.silkkv.node.serve.rpc";
   private static final String CLIENT = "io.silkkv.client..";
   private static final String RESP = "io.silkkv.resp..";
   private static final String TEST_CLUSTER = "io.silkkv.testkit..";
@@ -127,7 +127,7 @@ class ArchitectureTest {
           .that()
           .resideInAPackage(NODE)
           .and()
-          .resideOutsideOfPackage("io.silkkv.node.transport")
+          .resideOutsideOfPackage("io.silkkv.node.net.transport")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.grpc.netty..", "io.netty..");
@@ -200,7 +200,7 @@ class ArchitectureTest {
           .that()
           .resideInAPackage(NODE)
           .and()
-          .resideOutsideOfPackage("io.silkkv.node.cluster")
+          .resideOutsideOfPackage("io.silkkv.node.cluster.peer")
           .and()
           .doNotHaveSimpleName("SeedDiscovery")
           .and()
@@ -217,7 +217,7 @@ class ArchitectureTest {
           .resideInAPackage(REQUEST_PATH + "..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.silkkv.node.member", "io.silkkv.node.placement");
+          .resideInAnyPackage("io.silkkv.node.cluster.member", "io.silkkv.node.cluster.placement");
 
   @ArchTest
   static final ArchRule eachLayerOfANodeUsesOnlyThoseBelowIt =
@@ -247,7 +247,7 @@ class ArchitectureTest {
           .haveNameNotMatching(".*\\.(LockWaits|ReadLocks)")
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("io.silkkv.node.transaction");
+          .resideInAPackage("io.silkkv.node.serve.transaction");
 
   private static final String CORE = "io\\.silkkv\\.node\\.(NodeCore|\\w+Wiring)";
 

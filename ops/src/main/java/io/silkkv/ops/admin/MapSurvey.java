@@ -1,7 +1,7 @@
 package io.silkkv.ops.admin;
 
-import io.silkkv.router.MapOutline;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.RedactedMap;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GetShardMapResponse;
@@ -30,12 +30,12 @@ final class MapSurvey {
 
   MapSurvey(GetShardMapResponse first) {
     firstKnowsLeader = first.getLeadersCount() > 0;
-    newest = MapOutline.shown(first);
+    newest = RedactedMap.shown(first);
     add(first);
   }
 
   void add(GetShardMapResponse answer) {
-    ShardMap map = MapOutline.shown(answer);
+    ShardMap map = RedactedMap.shown(answer);
     answered.add(answer.getNodeId());
     if (map.version() > newest.version()) {
       newest = map;

@@ -3,7 +3,7 @@ package io.silkkv.ops.backup;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.take.BackupRun;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Console;
@@ -54,7 +54,7 @@ public final class BackupCommand implements Callable<Integer> {
     BackupRun.Options options = copy.of(cluster);
     ProgressReporter watch = new ProgressReporter();
     BackupRun.Result result;
-    try (Catalog catalog =
+    try (BackupCatalog catalog =
             destination.open(console, options.timeout().multipliedBy(CopyOptions.STORE_DEADLINES));
         AdminClient admin = cluster.admin(CopyOptions.ADMIN_DEADLINE);
         ProgressLine line = new ProgressLine(console, () -> watch.line)) {

@@ -1,7 +1,7 @@
 package io.silkkv.ops.backup;
 
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupKey;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class BackupKeyCommand {
       description = "Lists the ids of the keys that open DEST.",
       mixinStandardHelpOptions = true)
   void list(@Mixin Destination destination) {
-    try (Catalog catalog = destination.open(console)) {
+    try (BackupCatalog catalog = destination.open(console)) {
       catalog.keyring().keyIds().forEach(console.out()::println);
     }
   }
@@ -54,7 +54,7 @@ final class BackupKeyCommand {
               description = "The key to add.")
           Path file) {
     BackupKey key = BackupKey.read(file);
-    try (Catalog catalog = destination.open(console)) {
+    try (BackupCatalog catalog = destination.open(console)) {
       catalog.keyring().add(key);
     }
     console.out().println("added key " + key.id() + " to " + destination);
@@ -72,7 +72,7 @@ final class BackupKeyCommand {
               paramLabel = "ID",
               description = "The key to remove.")
           String id) {
-    try (Catalog catalog = destination.open(console)) {
+    try (BackupCatalog catalog = destination.open(console)) {
       catalog.keyring().remove(id);
     }
     console.out().println("removed key " + id + " from " + destination);

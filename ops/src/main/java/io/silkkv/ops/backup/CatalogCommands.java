@@ -1,7 +1,7 @@
 package io.silkkv.ops.backup;
 
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupHistory;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.Timeline;
 import io.silkkv.ops.backup.catalog.TimelineSpan;
 import io.silkkv.ops.backup.catalog.Verification;
@@ -52,18 +52,18 @@ final class CatalogCommands {
 
     @Override
     public Integer call() {
-      try (Catalog catalog = destination.open(console)) {
+      try (BackupCatalog catalog = destination.open(console)) {
         var unused = catalog.select(List.of());
         BackupHistory history = catalog.history();
         Table table = new Table("BACKUP", "TAKEN", "CLUSTER", "SHARDS", "SIZE", "FOUNDING");
-        for (Catalog.Summary backup : history.backups()) {
+        for (BackupCatalog.Summary backup : history.backups()) {
           table.row(
               backup.id(),
               backup.taken().truncatedTo(ChronoUnit.SECONDS),
               backup.clusterId(),
               backup.shards(),
               ByteSize.rounded(backup.bytes()),
-              brief(backup.foundingId()));
+              brief(backup.incarnationId()));
         }
         console.out().print(table);
         printTimes(new Timeline(catalog, history, catalog.archive().points()).spans());
@@ -91,7 +91,7 @@ final class CatalogCommands {
             span.from(),
             span.to(),
             span.points(),
-            brief(span.foundingId()));
+            brief(span.incarnationId()));
       }
       console.out().print("\n" + table);
       if (spans.stream().anyMatch(span -> span.kind() == TimelineSpan.Kind.DAMAGED)) {
@@ -99,8 +99,8 @@ final class CatalogCommands {
       }
     }
 
-    private static String brief(String foundingId) {
-      return foundingId.substring(0, Math.min(8, foundingId.length()));
+    private static String brief(String incarnationId) {
+      return incarnationId.substring(0, Math.min(8, incarnationId.length()));
     }
   }
 
@@ -127,7 +127,7 @@ final class CatalogCommands {
     public Integer call() {
       AtomicLong read = new AtomicLong();
       boolean intact = true;
-      try (Catalog catalog = destination.open(console)) {
+      try (BackupCatalog catalog = destination.open(console)) {
         Verification verification = new Verification(catalog, read::addAndGet);
         Set<String> told = new HashSet<>();
         Consumer<String> once =
@@ -194,7 +194,7 @@ final class CatalogCommands {
         throw new OpsException(ExitCode.BAD_INPUT, "give --keep N, --keep AGE or --backup ID");
       }
       keep.check();
-      try (Catalog catalog = destination.open(console)) {
+      try (BackupCatalog catalog = destination.open(console)) {
         keep.prune(catalog, named, dryRun, console);
         return ExitCode.OK;
       }

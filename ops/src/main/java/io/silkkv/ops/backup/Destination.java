@@ -1,7 +1,7 @@
 package io.silkkv.ops.backup;
 
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupKey;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.store.DirectoryStore;
 import io.silkkv.ops.backup.store.ObjectStore;
 import io.silkkv.ops.backup.store.S3Location;
@@ -67,14 +67,14 @@ final class Destination {
   private @Nullable Path temporary;
 
   /** The caller closes it. */
-  Catalog open(Console console) {
+  BackupCatalog open(Console console) {
     return open(console, StoreRetries.DEFAULT_TIMEOUT);
   }
 
   /** Like {@link #open}, with another limit on how long a request to S3 is retried. */
-  Catalog open(Console console, Duration timeout) {
+  BackupCatalog open(Console console, Duration timeout) {
     BackupKey key = keyFile == null ? null : BackupKey.read(keyFile);
-    return new Catalog(
+    return new BackupCatalog(
         store(console, timeout),
         CommandRuntime.of(InstantSource.system(), console.nanoClock()),
         key);

@@ -6,7 +6,7 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.base.CommandRuntime;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -24,7 +24,7 @@ import java.util.function.Function;
 
 /**
  * Asks the cluster whether a destination is the one that its backups have used at that place,
- * before a command writes there. From then on, the {@link Catalog} notices if it goes.
+ * before a command writes there. From then on, the {@link BackupCatalog} notices if it goes.
  *
  * @param place the path or URL, the same however it was typed
  */
@@ -35,7 +35,7 @@ record DestinationCheck(AdminClient admin, String place, Consumer<String> notes)
    * @param acceptsNew whether the user knows that it is another one
    * @param timeout how long the meta shard may be without a leader
    */
-  void require(Catalog catalog, boolean acceptsNew, Duration timeout) throws InterruptedException {
+  void require(BackupCatalog catalog, boolean acceptsNew, Duration timeout) throws InterruptedException {
     List<String> present = catalog.markers();
     List<String> known = known(catalog.runtime(), timeout);
     if (!Collections.disjoint(known, present)) {
@@ -53,7 +53,7 @@ record DestinationCheck(AdminClient admin, String place, Consumer<String> notes)
   }
 
   /** Lets the cluster expect this destination at the place, if it has a marker. */
-  void record(Catalog catalog) {
+  void record(BackupCatalog catalog) {
     try {
       for (String marker : catalog.markers()) {
         var placed = PlacedMarker.newBuilder().setPlace(hash()).setMarker(marker).build();

@@ -1,7 +1,7 @@
 package io.silkkv.ops.backup;
 
-import io.silkkv.engine.NativeLibraries;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.engine.tools.NativeLibraries;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.JsonLine;
@@ -66,7 +66,7 @@ final class ExportCommand implements Callable<Integer> {
       throw new OpsException(ExitCode.BAD_INPUT, output + " exists; name a new file");
     }
     NativeLibraries.load();
-    try (Catalog catalog = destination.open(console);
+    try (BackupCatalog catalog = destination.open(console);
         Selection chosen = what.choose(catalog, clock, console)) {
       RestoreSource source = what.source(chosen, console);
       try (var reader =

@@ -1,10 +1,10 @@
 package io.silkkv.ops.backup;
 
 import io.silkkv.client.KvClient;
-import io.silkkv.engine.NativeLibraries;
+import io.silkkv.engine.tools.NativeLibraries;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ConnectionOptions;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.follow.Follower;
 import io.silkkv.ops.backup.follow.LiveCluster;
@@ -71,7 +71,7 @@ final class FollowCommand implements Callable<Integer> {
             duration("--base-every", baseEvery, "1s", "30d"));
     BackupRun.Options base = copy.of(cluster);
     NativeLibraries.load();
-    try (Catalog catalog =
+    try (BackupCatalog catalog =
             destination.open(console, base.timeout().multipliedBy(CopyOptions.STORE_DEADLINES));
         AdminClient admin = cluster.admin(CopyOptions.ADMIN_DEADLINE);
         KvClient client = cluster.newClient(CopyOptions.TIMEOUT_SECONDS, false)) {
@@ -98,9 +98,9 @@ final class FollowCommand implements Callable<Integer> {
   }
 
   private final class Log implements Follower.Listener {
-    private final Catalog catalog;
+    private final BackupCatalog catalog;
 
-    Log(Catalog catalog) {
+    Log(BackupCatalog catalog) {
       this.catalog = catalog;
     }
 

@@ -1,6 +1,6 @@
 package io.silkkv.ops.backup;
 
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.Pruning;
 import io.silkkv.ops.backup.catalog.Retention;
 import io.silkkv.ops.base.ByteSize;
@@ -44,7 +44,7 @@ final class KeepOptions {
   }
 
   /** Deletes the named backups and those that no rule keeps, and says what it did. */
-  void prune(Catalog catalog, List<String> named, boolean dryRun, Console console) {
+  void prune(BackupCatalog catalog, List<String> named, boolean dryRun, Console console) {
     var unused = catalog.select(named);
     Pruning pruning =
         new Pruning(catalog, named, keep.isEmpty() ? null : retention(), console::report);

@@ -7,7 +7,7 @@ import io.silkkv.ops.access.AccessClient;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.BackupReports;
 import io.silkkv.ops.admin.ConnectionOptions;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.take.ClusterClock;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Confirmation;
@@ -121,7 +121,7 @@ public final class RestoreCommand implements Callable<Integer> {
             what.prefix(), toPrefix == null ? what.prefix() : what.bytes("--to-prefix", toPrefix));
     Path scratch = destination.scratch(console);
     Duration timeout = cluster.deadline(DEADLINE_SECONDS).multipliedBy(STORE_DEADLINES);
-    try (Catalog catalog = destination.open(console, timeout);
+    try (BackupCatalog catalog = destination.open(console, timeout);
         AdminClient admin = cluster.admin(DEADLINE_SECONDS);
         Selection chosen = what.choose(catalog, clock, console)) {
       RestoreSource source = what.source(chosen, console);
@@ -237,7 +237,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private static boolean isOrigin(AdminClient admin, RestoreSource source) {
-    return admin.map().shards().foundingId().toString().equals(source.backup().foundingId());
+    return admin.map().shards().incarnationId().toString().equals(source.backup().incarnationId());
   }
 
   private void intoEmpty(

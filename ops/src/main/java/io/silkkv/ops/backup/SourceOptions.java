@@ -1,7 +1,7 @@
 package io.silkkv.ops.backup;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.DataArgument;
 import io.silkkv.ops.base.ExitCode;
@@ -77,7 +77,7 @@ final class SourceOptions {
    *
    * @param clock has the zone of a time that names none
    */
-  Selection choose(Catalog catalog, Clock clock, Console console) {
+  Selection choose(BackupCatalog catalog, Clock clock, Console console) {
     boolean isBackup = id != null && at == null;
     if (withoutIngests && isBackup) {
       throw new OpsException(

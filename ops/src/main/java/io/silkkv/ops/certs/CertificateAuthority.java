@@ -51,7 +51,7 @@ final class CertificateAuthority {
     this.key = key;
   }
 
-  static CertificateAuthority create(Holder holder, Instant now, Duration life)
+  static CertificateAuthority create(CertificateKind holder, Instant now, Duration life)
       throws GeneralSecurityException, IOException {
     KeyPair keys = newKeys();
     // Some verifiers try only the first CA of a name, and a rotation has two in one file.

@@ -69,11 +69,11 @@ public final class CertificateDirectory {
     this.clock = clock;
   }
 
-  public Path ca(Holder holder) {
+  public Path ca(CertificateKind holder) {
     return dir.resolve(holder.caName() + ".crt");
   }
 
-  Path caKey(Holder holder) {
+  Path caKey(CertificateKind holder) {
     return dir.resolve(holder.caName() + ".key");
   }
 
@@ -87,14 +87,14 @@ public final class CertificateDirectory {
 
   /** For calls as this subject. */
   public Credentials credentials(Subject subject) {
-    return new Credentials(ca(Holder.NODE), certificate(subject), key(subject), null);
+    return new Credentials(ca(CertificateKind.NODE), certificate(subject), key(subject), null);
   }
 
   /** Creates what is missing of the two CAs and root's certificate. */
   public List<Path> init(Duration caLife) {
     return collect(
         written -> {
-          for (Holder holder : holders()) {
+          for (CertificateKind holder : holders()) {
             written.addAll(provideCa(holder, caLife));
           }
           if (!Files.exists(certificate(ROOT))) {
@@ -104,13 +104,13 @@ public final class CertificateDirectory {
   }
 
   /** Those that have a CA, or must have one. */
-  private List<Holder> holders() {
-    return Stream.of(Holder.values())
-        .filter(holder -> holder != Holder.GATEWAY || Files.exists(ca(holder)))
+  private List<CertificateKind> holders() {
+    return Stream.of(CertificateKind.values())
+        .filter(holder -> holder != CertificateKind.GATEWAY || Files.exists(ca(holder)))
         .toList();
   }
 
-  private List<Path> provideCa(Holder holder, Duration life)
+  private List<Path> provideCa(CertificateKind holder, Duration life)
       throws GeneralSecurityException, IOException {
     if (Files.exists(ca(holder))) {
       return List.of();
@@ -131,8 +131,8 @@ public final class CertificateDirectory {
   public List<Path> issue(Subject subject, Duration life) {
     return collect(
         written -> {
-          if (subject.holder() == Holder.GATEWAY) {
-            written.addAll(provideCa(Holder.GATEWAY, Duration.ofDays(CA_DAYS)));
+          if (subject.holder() == CertificateKind.GATEWAY) {
+            written.addAll(provideCa(CertificateKind.GATEWAY, Duration.ofDays(CA_DAYS)));
           }
           KeyPair keys = CertificateAuthority.newKeys();
           X509Certificate issued =
@@ -175,7 +175,7 @@ public final class CertificateDirectory {
                       + "; delete it or issue it anew");
             }
           }
-          for (Holder holder : holders()) {
+          for (CertificateKind holder : holders()) {
             for (Path file : leaves(holder)) {
               renew(holder, file, life);
               written.add(file);
@@ -184,7 +184,7 @@ public final class CertificateDirectory {
         });
   }
 
-  private void renew(Holder holder, Path file, Duration life)
+  private void renew(CertificateKind holder, Path file, Duration life)
       throws GeneralSecurityException, IOException {
     X509Certificate old = leaf(file);
     PemWriter.write(
@@ -198,7 +198,7 @@ public final class CertificateDirectory {
   public List<Path> rotateCa(Duration life) {
     return collect(
         written -> {
-          for (Holder holder : holders()) {
+          for (CertificateKind holder : holders()) {
             List<X509Certificate> bundle = new ArrayList<>(trusted(holder));
             CertificateAuthority ca = CertificateAuthority.create(holder, clock.instant(), life);
             bundle.add(0, ca.certificate());
@@ -214,8 +214,8 @@ public final class CertificateDirectory {
   public List<Path> retireCa() {
     return collect(
         written -> {
-          Map<Holder, X509Certificate> kept = new EnumMap<>(Holder.class);
-          for (Holder holder : holders()) {
+          Map<CertificateKind, X509Certificate> kept = new EnumMap<>(CertificateKind.class);
+          for (CertificateKind holder : holders()) {
             X509Certificate ca = signer(holder).certificate();
             for (Path file : leaves(holder)) {
               if (!CertificateAuthority.hasIssued(ca, leaf(file))) {
@@ -228,7 +228,7 @@ public final class CertificateDirectory {
               kept.put(holder, ca);
             }
           }
-          for (Map.Entry<Holder, X509Certificate> one : kept.entrySet()) {
+          for (Map.Entry<CertificateKind, X509Certificate> one : kept.entrySet()) {
             PemWriter.write(ca(one.getKey()), List.of(one.getValue()));
             written.add(ca(one.getKey()));
           }
@@ -239,7 +239,7 @@ public final class CertificateDirectory {
   public List<Entry> list() {
     return collect(
         entries -> {
-          for (Holder holder : holders()) {
+          for (CertificateKind holder : holders()) {
             List<X509Certificate> cas = trusted(holder);
             for (X509Certificate ca : cas) {
               entries.add(new Entry(ca(holder), Subject.of(holder, ca), expiry(ca), age(ca)));
@@ -277,7 +277,7 @@ public final class CertificateDirectory {
     return Pem.certificates(file).get(0);
   }
 
-  private List<Path> leaves(Holder holder) throws IOException {
+  private List<Path> leaves(CertificateKind holder) throws IOException {
     try (Stream<Path> files = Files.list(dir)) {
       return files
           .filter(file -> String.valueOf(file.getFileName()).matches(holder.word() + "\\..+\\.crt"))
@@ -286,7 +286,7 @@ public final class CertificateDirectory {
     }
   }
 
-  private List<X509Certificate> trusted(Holder holder) {
+  private List<X509Certificate> trusted(CertificateKind holder) {
     if (Files.notExists(ca(holder))) {
       throw bad(
           ca(holder) + " does not exist; run 'silkkv certs init' first, or name another --dir");
@@ -294,7 +294,7 @@ public final class CertificateDirectory {
     return Pem.certificates(ca(holder));
   }
 
-  private CertificateAuthority signer(Holder holder) {
+  private CertificateAuthority signer(CertificateKind holder) {
     List<X509Certificate> bundle = trusted(holder);
     PrivateKey key = Pem.privateKey(caKey(holder));
     CertificateAuthority ca =

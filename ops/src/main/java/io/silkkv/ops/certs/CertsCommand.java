@@ -147,7 +147,7 @@ public final class CertsCommand {
     report(
         issue(Subject.gateway(id, hosts), validity, force),
         "These are the gateway's --tls-cert and --tls-key. Its clients trust "
-            + directory().ca(Holder.GATEWAY)
+            + directory().ca(CertificateKind.GATEWAY)
             + ".");
   }
 

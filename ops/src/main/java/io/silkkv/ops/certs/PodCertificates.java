@@ -81,7 +81,7 @@ final class PodCertificates {
   }
 
   /** Makes the directory and the namespace have the same CA, and returns its certificate. */
-  private String provideCa(Holder holder) throws IOException, InterruptedException {
+  private String provideCa(CertificateKind holder) throws IOException, InterruptedException {
     String name = "silkkv-" + holder.word() + "-ca";
     Path certificate = directory.ca(holder);
     Path key = directory.caKey(holder);

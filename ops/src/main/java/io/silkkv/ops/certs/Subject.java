@@ -21,7 +21,7 @@ import org.bouncycastle.util.IPAddress;
  * @param name the common name: a node's id or a user's name
  * @param hosts the subject alternative names: DNS names and IP addresses
  */
-public record Subject(Holder holder, String name, List<String> hosts) {
+public record Subject(CertificateKind holder, String name, List<String> hosts) {
   /** Becomes part of a file name. X.509 allows 64 characters. */
   private static final Pattern NAME = Pattern.compile("\\p{Alnum}[\\w.@-]{0,63}");
 
@@ -31,15 +31,15 @@ public record Subject(Holder holder, String name, List<String> hosts) {
 
   /** A node that is reached under these hosts, and over loopback. */
   public static Subject node(String id, List<String> hosts) {
-    return server(Holder.NODE, id, hosts);
+    return server(CertificateKind.NODE, id, hosts);
   }
 
   /** A gateway for Redis clients that is reached under these hosts, and over loopback. */
   public static Subject gateway(String name, List<String> hosts) {
-    return server(Holder.GATEWAY, name, hosts);
+    return server(CertificateKind.GATEWAY, name, hosts);
   }
 
-  private static Subject server(Holder holder, String name, List<String> hosts) {
+  private static Subject server(CertificateKind holder, String name, List<String> hosts) {
     for (String host : hosts) {
       if (!IPAddress.isValid(host) && !DNS_NAME.matcher(host).matches()) {
         throw new OpsException(
@@ -56,7 +56,7 @@ public record Subject(Holder holder, String name, List<String> hosts) {
   }
 
   public static Subject client(String user) {
-    return new Subject(Holder.CLIENT, checked(user), List.of());
+    return new Subject(CertificateKind.CLIENT, checked(user), List.of());
   }
 
   private static String checked(String name) {
@@ -70,7 +70,7 @@ public record Subject(Holder holder, String name, List<String> hosts) {
     return name;
   }
 
-  static Subject of(Holder holder, X509Certificate certificate) throws CertificateParsingException {
+  static Subject of(CertificateKind holder, X509Certificate certificate) throws CertificateParsingException {
     RDN[] names =
         X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded())
             .getRDNs(BCStyle.CN);

@@ -1,10 +1,10 @@
 package io.silkkv.ops.engine;
 
-import io.silkkv.engine.EngineInspector;
-import io.silkkv.engine.EngineOptions;
-import io.silkkv.engine.NativeLibraries;
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.EngineStats;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.engine.tools.EngineInspector;
+import io.silkkv.engine.tools.NativeLibraries;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;

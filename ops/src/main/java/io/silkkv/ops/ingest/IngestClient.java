@@ -5,7 +5,7 @@ import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.silkkv.engine.NativeLibraries;
+import io.silkkv.engine.tools.NativeLibraries;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.AuthFailures;
 import io.silkkv.ops.admin.ClusterMap;

@@ -1,8 +1,8 @@
 package io.silkkv.ops.ingest;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.node.config.ClusterSettings;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.ClusterSettings;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KeepTogether;
 import io.silkkv.router.KeyOrder;

@@ -15,7 +15,7 @@ enum ForeignFormat {
   REDIS(
       "(REDIS\\d{4}|VALKEY\\d{3})[\365-\377]|\\*\\d+\r\n\\$\\d+\r\n",
       "a snapshot (RDB) or log (AOF) of Redis; start Redis on it, and move the keys through the"
-          + " gateway of 'silkkv resp', as docs/redis.md#move-data-from-redis shows"),
+          + " gateway of 'silkkv resp', as docs/develop/redis.md#move-data-from-redis shows"),
   ETCD(
       "\0{8}\4\0{7}\355\332\14\355",
       "a snapshot of etcd; load the output of: etcdctl get --prefix \"\" -w json"),

@@ -238,7 +238,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     try (LocalCluster cluster =
         LocalCluster.open(
             dir,
-            ClusterWish.exactly(NODES, FreePorts.from(firstPort(), PORTS), 1),
+            ClusterRequest.exactly(NODES, FreePorts.from(firstPort(), PORTS), 1),
             commands.launcher(),
             console.nanoClock())) {
       // The first two nodes alternate as leaders.

@@ -1,14 +1,14 @@
 package io.silkkv.ops.local;
 
-import io.silkkv.node.boot.Volume;
-import io.silkkv.node.config.YamlFile;
-import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.boot.VolumeCalibration;
+import io.silkkv.node.platform.config.YamlFile;
+import io.silkkv.node.platform.storage.DataDirectory;
 import io.silkkv.ops.base.AtomicFiles;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.certs.CertificateDirectory;
-import io.silkkv.ops.certs.Holder;
+import io.silkkv.ops.certs.CertificateKind;
 import io.silkkv.ops.certs.Subject;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -217,7 +217,7 @@ public final class ClusterDirectory implements AutoCloseable {
 
   /** From now on, each configuration has an equal part of the disk's bandwidth. */
   void shareDisk(int nodes, LongSupplier nanoClock) throws IOException {
-    deviceRate = Volume.share(root.resolve("disk"), nodes, nanoClock);
+    deviceRate = VolumeCalibration.share(root.resolve("disk"), nodes, nanoClock);
   }
 
   /** From now on, each configuration skips the JIT warm-up. Variables and --set override it. */
@@ -286,8 +286,8 @@ public final class ClusterDirectory implements AutoCloseable {
         """,
         quote(certificates.certificate(node).toString()),
         quote(certificates.key(node).toString()),
-        quote(certificates.ca(Holder.NODE).toString()),
-        quote(certificates.ca(Holder.CLIENT).toString()));
+        quote(certificates.ca(CertificateKind.NODE).toString()),
+        quote(certificates.ca(CertificateKind.CLIENT).toString()));
   }
 
   public CertificateDirectory certificates() {

@@ -73,7 +73,7 @@ public final class DemoCommand implements Callable<Integer> {
     try (LocalCluster cluster =
         LocalCluster.open(
             root,
-            ClusterWish.exactly(3, FreePorts.from(FIRST_PORT, 30), 1),
+            ClusterRequest.exactly(3, FreePorts.from(FIRST_PORT, 30), 1),
             Launcher.ofThisProcess(),
             console.nanoClock())) {
       Thread hook = new Thread(() -> killAll(cluster), "kill-nodes");

@@ -1,7 +1,7 @@
 package io.silkkv.ops.local;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.platform.storage.DataDirectory;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.io.File;

@@ -1,7 +1,7 @@
 package io.silkkv.ops.local;
 
-import io.silkkv.node.config.ConfigException;
-import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.platform.config.ConfigException;
+import io.silkkv.node.platform.config.NodeConfigLoader;
 import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -89,7 +89,7 @@ public final class UpCommand implements Callable<Integer> {
       names = "--set",
       paramLabel = "KEY=VALUE",
       description =
-          "A setting for all nodes in this run, see docs/configuration.md; may be repeated.")
+          "A setting for all nodes in this run, see docs/reference/settings.md; may be repeated.")
   private List<String> settings = new ArrayList<>();
 
   @Option(
@@ -110,7 +110,7 @@ public final class UpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    ClusterWish.checkSettings(settings);
+    ClusterRequest.checkSettings(settings);
     try {
       NodeConfigLoader.checkEach(console.environment(), settings);
     } catch (ConfigException e) {
@@ -122,8 +122,8 @@ public final class UpCommand implements Callable<Integer> {
     Path accountHome = Path.of(System.getProperty("user.home", ""));
     Path root =
         dir == null ? ClusterDirectory.defaultRoot(console.environment(), accountHome) : dir;
-    ClusterWish request =
-        new ClusterWish(nodes, basePort, shards, splitAt, groups, UUID::randomUUID, tls);
+    ClusterRequest request =
+        new ClusterRequest(nodes, basePort, shards, splitAt, groups, UUID::randomUUID, tls);
     long started = console.nanoClock().getAsLong();
     try (LocalCluster cluster =
         LocalCluster.open(
@@ -252,7 +252,7 @@ public final class UpCommand implements Callable<Integer> {
     console.out().flush();
     String launcher = shownLauncher();
     String endpoint =
-        cluster.spec().basePort() == ClusterWish.DEFAULT_BASE_PORT
+        cluster.spec().basePort() == ClusterRequest.DEFAULT_BASE_PORT
                 && !console.environment().containsKey(ConnectionOptions.ENDPOINT_VARIABLE)
             ? ""
             : " --endpoint " + String.join(",", cluster.spec().endpoints());

@@ -1,7 +1,7 @@
 package io.silkkv.ops.recover;
 
-import io.silkkv.node.config.ConfigException;
-import io.silkkv.node.storage.DataDirectoryException;
+import io.silkkv.node.platform.config.ConfigException;
+import io.silkkv.node.platform.storage.DataDirectoryException;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.silkkv.ops.recover;
 
-import io.silkkv.node.recover.RecoveryPlan;
-import io.silkkv.node.recover.Source;
+import io.silkkv.node.cluster.recover.RecoveryPlan;
+import io.silkkv.node.cluster.recover.SurvivingCopy;
 import io.silkkv.ops.base.Table;
 import io.silkkv.router.Group;
 import io.silkkv.router.KeyText;
@@ -60,7 +60,7 @@ final class PlanText {
   private static Table shards(RecoveryPlan plan) {
     Table table = new Table("SHARD", "KEYS", "FROM", "VERSION", "LAST WRITE IN LOG");
     for (Shard shard : plan.after().all()) {
-      Source source = plan.sources().get(shard.shardId());
+      SurvivingCopy source = plan.sources().get(shard.shardId());
       String keys = shard.shardId() == ShardMap.META_SHARD_ID ? "(meta)" : keys(shard);
       if (source == null) {
         table.row(shard.shardId(), keys, "LOST", "-", "-");

@@ -1,13 +1,13 @@
 package io.silkkv.ops.recover;
 
 import io.silkkv.node.boot.Readdress;
-import io.silkkv.node.config.Capacity;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.platform.config.Capacity;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.NodeConfigLoader;
 import io.silkkv.ops.base.Confirmation;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.Table;
-import io.silkkv.router.Moves;
+import io.silkkv.router.AddressChanges;
 import io.silkkv.router.NodeInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     name = "readdress",
     description = {
       "Tells a stopped node that it, or others, moved to new addresses with their data.",
-      "Put the new addresses into cluster.nodes first. See docs/runbooks.md#move-a-node."
+      "Put the new addresses into cluster.nodes first. See docs/operate/runbooks.md#move-a-node."
     },
     mixinStandardHelpOptions = true)
 public final class ReaddressCommand implements Callable<Integer> {
@@ -60,9 +60,9 @@ public final class ReaddressCommand implements Callable<Integer> {
         });
   }
 
-  private void confirm(NodeConfig.Member self, Moves moves) {
+  private void confirm(NodeConfig.Member self, AddressChanges moves) {
     Table table = new Table("NODE", "", "ADDRESS", "RAFT", "HTTP");
-    for (Moves.Move move : moves.all()) {
+    for (AddressChanges.Move move : moves.all()) {
       NodeInfo from = move.from();
       NodeInfo to = move.to();
       table.row(from.nodeId(), "from", from.address(), from.raftAddress(), from.httpAddress());

@@ -1,9 +1,9 @@
 package io.silkkv.ops.recover;
 
-import io.silkkv.node.config.NodeAddress;
-import io.silkkv.node.recover.Recovery;
-import io.silkkv.node.recover.RecoveryPlan;
-import io.silkkv.node.recover.Reports;
+import io.silkkv.node.cluster.recover.Recovery;
+import io.silkkv.node.cluster.recover.RecoveryPlan;
+import io.silkkv.node.cluster.recover.SurvivorReports;
+import io.silkkv.node.platform.config.NodeAddress;
 import io.silkkv.ops.base.Confirmation;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.UserFiles;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Makes a working cluster of the surviving disks after a quorum is lost for good.",
       "Stop all nodes first. It shows what may be missing, and asks. For survivors on several machines, run it with --report on each,"
-          + " then on each with all the reports. See docs/runbooks.md#quorum-is-lost-for-good."
+          + " then on each with all the reports. See docs/operate/runbooks.md#quorum-is-lost-for-good."
     },
     mixinStandardHelpOptions = true)
 public final class RecoverCommand implements Callable<Integer> {
@@ -136,7 +136,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
   private static List<Survivor> read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
-      return Reports.decode(file, in.readNBytes(Reports.MAX_BYTES));
+      return SurvivorReports.decode(file, in.readNBytes(SurvivorReports.MAX_BYTES));
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "cannot read "
@@ -153,7 +153,7 @@ public final class RecoverCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "cannot write --report " + file + "; name a file in a writable directory");
     }
-    Files.write(file, Reports.encode(recovery.survey()));
+    Files.write(file, SurvivorReports.encode(recovery.survey()));
     console
         .out()
         .println(

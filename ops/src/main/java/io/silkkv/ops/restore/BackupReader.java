@@ -3,12 +3,12 @@ package io.silkkv.ops.restore;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.silkkv.engine.ImageReader;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.node.backup.VotesFile;
+import io.silkkv.engine.tools.ImageReader;
+import io.silkkv.node.serve.backup.VotesFile;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.ingest.KeyRange;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * OpsException} when one is damaged or out of reach. Thread-safe.
  */
 public final class BackupReader implements AutoCloseable {
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final RestoreSource source;
   private final Backup backup;
   private final KeyRange scope;
@@ -43,7 +43,7 @@ public final class BackupReader implements AutoCloseable {
 
   /** Null until a shard that is read has undecided writes. */
   @GuardedBy("this")
-  private @Nullable Ballot tally;
+  private @Nullable VoteTally tally;
 
   /** Null until a point is read. */
   @GuardedBy("this")
@@ -59,7 +59,7 @@ public final class BackupReader implements AutoCloseable {
   }
 
   /** Of a whole backup. It keeps nothing between its reads, and so need not be closed. */
-  public BackupReader(Catalog catalog, Backup backup, Path scratch) {
+  public BackupReader(BackupCatalog catalog, Backup backup, Path scratch) {
     this(catalog, RestoreSource.of(backup), KeyRange.ALL, scratch);
   }
 
@@ -68,7 +68,7 @@ public final class BackupReader implements AutoCloseable {
    * @param scratch gets new directories for the tables that it is reading, and for a point's
    *     changes
    */
-  public BackupReader(Catalog catalog, RestoreSource source, KeyRange scope, Path scratch) {
+  public BackupReader(BackupCatalog catalog, RestoreSource source, KeyRange scope, Path scratch) {
     if (source.featureLevel() > FeatureLevel.CURRENT) {
       throw new OpsException(
           ExitCode.BAD_INPUT, source + " is of a newer release; restore it with that");
@@ -196,9 +196,9 @@ public final class BackupReader implements AutoCloseable {
   }
 
   /** A range needs the votes of all shards too: other parts of its transactions lie there. */
-  private synchronized Ballot tally(Path downloads) throws IOException {
+  private synchronized VoteTally tally(Path downloads) throws IOException {
     if (tally == null) {
-      Ballot counted = new Ballot();
+      VoteTally counted = new VoteTally();
       for (Backup.Shard shard : backup.shards()) {
         counted.count(new StoredImage(shard).votes(downloads));
       }

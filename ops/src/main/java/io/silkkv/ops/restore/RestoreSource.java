@@ -2,7 +2,7 @@ package io.silkkv.ops.restore;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.catalog.RangeSequences;
 import io.silkkv.ops.base.ExitCode;
@@ -28,7 +28,7 @@ public record RestoreSource(
     return new RestoreSource(backup, null, backup.taken());
   }
 
-  public static RestoreSource of(Catalog catalog, PointName point) {
+  public static RestoreSource of(BackupCatalog catalog, PointName point) {
     return new RestoreSource(
         catalog.read(point.base()), catalog.archive().read(point), point.taken());
   }

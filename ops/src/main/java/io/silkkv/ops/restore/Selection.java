@@ -1,8 +1,8 @@
 package io.silkkv.ops.restore;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupHistory;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.PointListing;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.catalog.PruneGuard;
@@ -32,7 +32,7 @@ public final class Selection implements AutoCloseable {
   /** A wrong clock must not use up the 55 bits of a version. */
   private static final Instant LAST_TIME = Instant.parse("2200-01-01T00:00:00Z");
 
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final BackupHistory history;
   private final PointListing points;
   private final Timeline timeline;
@@ -48,7 +48,7 @@ public final class Selection implements AutoCloseable {
    */
   public record Request(@Nullable String backupId, boolean isExact, @Nullable Instant time) {}
 
-  private Selection(Catalog catalog, Request request, Consumer<String> notices) {
+  private Selection(BackupCatalog catalog, Request request, Consumer<String> notices) {
     String named = request.backupId();
     List<String> ids = catalog.select(named == null ? List.of() : List.of(named));
     this.catalog = catalog;
@@ -60,7 +60,7 @@ public final class Selection implements AutoCloseable {
     String id = ids.get(0);
     if (!request.isExact()) {
       history.unreadable().values().forEach(notices);
-      String cluster = named == null ? null : catalog.read(named).foundingId();
+      String cluster = named == null ? null : catalog.read(named).incarnationId();
       if (time != null) {
         chosen = timeline.at(time, cluster);
         id = chosen.base();
@@ -84,7 +84,7 @@ public final class Selection implements AutoCloseable {
   /**
    * @param notices notified of unreadable backups, and of trouble with the hold
    */
-  public static Selection of(Catalog catalog, Request request, Consumer<String> notices) {
+  public static Selection of(BackupCatalog catalog, Request request, Consumer<String> notices) {
     Set<String> told = new HashSet<>();
     for (int attempt = 1; ; attempt++) {
       try {
@@ -107,7 +107,7 @@ public final class Selection implements AutoCloseable {
   /** The newest state may be a scheduled backup of a new, empty cluster. */
   private String onlyCluster(List<String> ids) {
     List<String> clusters =
-        history.backups().stream().map(Catalog.Summary::foundingId).distinct().toList();
+        history.backups().stream().map(BackupCatalog.Summary::incarnationId).distinct().toList();
     if (clusters.size() > 1) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
@@ -116,17 +116,17 @@ public final class Selection implements AutoCloseable {
               + " backup list', and give --at latest --backup ID with any backup of the right one");
     }
     // If none is readable, reading one says what is wrong.
-    return clusters.isEmpty() ? catalog.read(Collections.max(ids)).foundingId() : clusters.get(0);
+    return clusters.isEmpty() ? catalog.read(Collections.max(ids)).incarnationId() : clusters.get(0);
   }
 
-  private String newestBackup(String foundingId) {
-    Optional<String> doubt = history.doubt(foundingId);
+  private String newestBackup(String incarnationId) {
+    Optional<String> doubt = history.doubt(incarnationId);
     if (doubt.isPresent()) {
       throw new OpsException(
           ExitCode.BAD_INPUT, doubt.get() + "; see 'silkkv backup list', and give --backup ID");
     }
     return history.newest().stream()
-        .filter(backup -> backup.foundingId().equals(foundingId))
+        .filter(backup -> backup.incarnationId().equals(incarnationId))
         .findFirst()
         .orElseThrow()
         .id();
@@ -143,12 +143,12 @@ public final class Selection implements AutoCloseable {
 
   /** Of the restore points of its cluster; empty if that has none. */
   public Optional<Instant> lastPointDate() {
-    return timeline.lastDateOf(source.backup().foundingId());
+    return timeline.lastDateOf(source.backup().incarnationId());
   }
 
   /** Exports of users and roles, among them the newest that the destination has of its cluster. */
   public List<ByteString> lastAccess() {
-    return timeline.lastAccessOf(source.backup().foundingId());
+    return timeline.lastAccessOf(source.backup().incarnationId());
   }
 
   /**

@@ -63,7 +63,7 @@ final class SortedChanges implements AutoCloseable {
             Objects.requireNonNull(scratch.directory().getParent()), SortedRecords.MEMORY_BYTES)) {
       archive.replay(
           source.backup(), point, (change, madeBy) -> add(sorter, change, madeBy), progress);
-      Ballot ballot = new Ballot();
+      VoteTally ballot = new VoteTally();
       point.getShardsList().forEach(shard -> ballot.count(shard.getView().getVotes()));
       for (RestorePoint.Shard shard : point.getShardsList()) {
         var view = shard.getView();

@@ -1,8 +1,8 @@
 package io.silkkv.ops.server;
 
 import io.silkkv.client.KvClientBuilder;
-import io.silkkv.node.config.NodeAddress;
-import io.silkkv.node.output.StandardStreams;
+import io.silkkv.node.platform.config.NodeAddress;
+import io.silkkv.node.platform.log.StandardStreams;
 import io.silkkv.ops.access.AccessClient;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ConnectionOptions;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 /** Runs the Redis gateway until Ctrl-C. */
 @Command(
     name = "resp",
-    description = "Serves Redis clients from a cluster, until Ctrl-C. See docs/redis.md.",
+    description = "Serves Redis clients from a cluster, until Ctrl-C. See docs/develop/redis.md.",
     mixinStandardHelpOptions = true)
 public final class RespCommand implements Callable<Integer> {
   /** Outlasts the election after a leader has fallen silent, and one more. */

@@ -1,9 +1,9 @@
 package io.silkkv.ops.server;
 
-import io.silkkv.node.boot.Volume;
-import io.silkkv.node.storage.DataDirectoryException;
-import io.silkkv.node.storage.DataVolumes;
-import io.silkkv.node.storage.VolumeFacts;
+import io.silkkv.node.boot.VolumeCalibration;
+import io.silkkv.node.platform.storage.DataDirectoryException;
+import io.silkkv.node.platform.storage.DataVolumes;
+import io.silkkv.node.platform.storage.VolumeMeasurement;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Confirmation;
 import io.silkkv.ops.base.Console;
@@ -145,9 +145,9 @@ public final class VolumeCommand implements Runnable {
         throw new OpsException(
             ExitCode.BAD_INPUT, "--millis is " + millis + ", but must be 1 to " + MAX_MILLIS);
       }
-      VolumeFacts found;
+      VolumeMeasurement found;
       try {
-        found = Volume.measureOffline(root, millis, console.nanoClock());
+        found = VolumeCalibration.measureOffline(root, millis, console.nanoClock());
       } catch (DataDirectoryException e) {
         throw refusal(e);
       }

@@ -1,6 +1,6 @@
 package io.silkkv.ops.status;
 
-import io.silkkv.node.version.Version;
+import io.silkkv.node.platform.ReleaseVersion;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Table;
@@ -297,21 +297,21 @@ public final class StatusText {
         : List.of(
             "the upgrade ends once this release runs on "
                 + String.join(", ", awaited)
-                + " (docs/upgrade.md#feature-levels)");
+                + " (docs/operate/upgrade.md#feature-levels)");
   }
 
   private List<String> outdated() {
     return status.nodes().values().stream()
         .map(StatusOrFailure::status)
         .filter(Objects::nonNull)
-        .filter(node -> Version.isTooOld(node.getVersion()))
+        .filter(node -> ReleaseVersion.isTooOld(node.getVersion()))
         .map(
             node ->
                 "node "
                     + node.getNodeId()
                     + " runs a release before "
-                    + Version.OLDEST_PEER
-                    + "; upgrade it (docs/upgrade.md)")
+                    + ReleaseVersion.OLDEST_PEER
+                    + "; upgrade it (docs/operate/upgrade.md)")
         .toList();
   }
 

@@ -1,9 +1,9 @@
 package io.silkkv.ops.why;
 
 import com.google.protobuf.TextFormat;
-import io.silkkv.node.diagnosis.Inquiry;
-import io.silkkv.node.diagnosis.KeyMask;
-import io.silkkv.node.diagnosis.Members;
+import io.silkkv.node.observe.diagnosis.ClusterMembers;
+import io.silkkv.node.observe.diagnosis.Inquiry;
+import io.silkkv.node.serve.access.KeyMask;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
@@ -67,7 +67,7 @@ final class Bundle {
                     each ->
                         new Inquiry.Answer(
                             KeyMask.concealed(each.recording()), each.askedMillis()));
-    var inquiry = new Inquiry(Members.of(map), concealed, clock, true);
+    var inquiry = new Inquiry(ClusterMembers.of(map), concealed, clock, true);
     WhyReport report = inquiry.why(range.fromMillis(), range.toMillis());
     try {
       var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));

@@ -2,9 +2,9 @@ package io.silkkv.ops.why;
 
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import io.silkkv.node.cluster.Recordings;
-import io.silkkv.node.diagnosis.Inquiry;
-import io.silkkv.node.diagnosis.Members;
+import io.silkkv.node.observe.diagnosis.ClusterMembers;
+import io.silkkv.node.observe.diagnosis.Inquiry;
+import io.silkkv.node.observe.diagnosis.RecordingClient;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.AuthFailures;
 import io.silkkv.ops.admin.FailedCalls;
@@ -74,13 +74,13 @@ final class RecordingOptions {
   }
 
   static Inquiry inquiry(AdminClient admin, ShardMap map, Clock clock) {
-    return new Inquiry(Members.of(map), recordings(admin, map, clock), clock, true);
+    return new Inquiry(ClusterMembers.of(map), recordings(admin, map, clock), clock, true);
   }
 
   static Inquiry.Source recordings(AdminClient admin, ShardMap map, Clock clock) {
     Map<String, Channel> channels = new HashMap<>();
     map.nodes().forEach(node -> channels.put(node.nodeId(), admin.channel(node)));
-    return new Recordings(
+    return new RecordingClient(
         node -> Objects.requireNonNull(channels.get(node)), admin.deadline(), clock);
   }
 

@@ -1,6 +1,6 @@
 package io.silkkv.ops.why;
 
-import io.silkkv.node.diagnosis.Inquiry;
+import io.silkkv.node.observe.diagnosis.Inquiry;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.Console;

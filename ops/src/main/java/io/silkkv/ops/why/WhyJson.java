@@ -4,7 +4,7 @@ import com.google.common.base.Strings;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.silkkv.node.diagnosis.SlowLines;
+import io.silkkv.node.observe.diagnosis.SlowLines;
 import io.silkkv.v1.Absence;
 import io.silkkv.v1.ClientLoad;
 import io.silkkv.v1.Finding;

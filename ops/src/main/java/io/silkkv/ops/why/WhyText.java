@@ -1,8 +1,8 @@
 package io.silkkv.ops.why;
 
-import io.silkkv.node.diagnosis.Clients;
-import io.silkkv.node.diagnosis.Inquiry;
-import io.silkkv.node.diagnosis.SlowLines;
+import io.silkkv.node.observe.diagnosis.Clients;
+import io.silkkv.node.observe.diagnosis.Inquiry;
+import io.silkkv.node.observe.diagnosis.SlowLines;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Table;
 import io.silkkv.v1.Absence;

@@ -48,15 +48,15 @@ class CertificateDirectoryTest {
     Subject gateway = Subject.gateway("g1", List.of("redis.example"));
     CertificateDirectory certs = onDay(0);
 
-    assertThat(certs.issue(gateway, YEAR)).contains(certs.ca(Holder.GATEWAY));
+    assertThat(certs.issue(gateway, YEAR)).contains(certs.ca(CertificateKind.GATEWAY));
     assertThat(certs.renew(YEAR)).contains(certs.certificate(gateway));
 
     X509Certificate issued = Pem.certificates(certs.certificate(gateway)).get(0);
-    assertThat(Holder.values())
+    assertThat(CertificateKind.values())
         .filteredOn(
             holder ->
                 CertificateAuthority.hasIssued(Pem.certificates(certs.ca(holder)).get(0), issued))
-        .containsExactly(Holder.GATEWAY);
+        .containsExactly(CertificateKind.GATEWAY);
     assertThat(issued.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.1");
   }
 

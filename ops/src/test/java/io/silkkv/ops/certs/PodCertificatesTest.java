@@ -56,7 +56,7 @@ class PodCertificatesTest {
     assertThat(provide()).isEmpty();
     assertThat(stored).isEqualTo(first);
     X509Certificate node = certificate("silkkv-node", "tls.crt");
-    assertThat(Subject.of(Holder.NODE, node).hosts())
+    assertThat(Subject.of(CertificateKind.NODE, node).hosts())
         .contains("*.silkkv-nodes.shop.svc", "silkkv.shop.svc");
     assertThat(CertificateAuthority.hasIssued(certificate("silkkv-node", "ca.crt"), node)).isTrue();
     assertThat(CertificateAuthority.hasIssued(certificate("silkkv-root", "ca.crt"), node))
@@ -89,7 +89,7 @@ class PodCertificatesTest {
 
     assertThat(provide(true)).containsExactly("silkkv-gateway-ca", "silkkv-gateway");
     X509Certificate gateway = certificate("silkkv-gateway", "tls.crt");
-    assertThat(Subject.of(Holder.GATEWAY, gateway).hosts()).contains("silkkv-resp.shop.svc");
+    assertThat(Subject.of(CertificateKind.GATEWAY, gateway).hosts()).contains("silkkv-resp.shop.svc");
     assertThat(List.of("silkkv-node", "silkkv-root", "silkkv-gateway"))
         .filteredOn(secret -> hasSigned(secret, gateway))
         .containsExactly("silkkv-gateway");

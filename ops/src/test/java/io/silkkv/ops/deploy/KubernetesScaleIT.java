@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import io.silkkv.ops.certs.CertificateDirectory;
-import io.silkkv.ops.certs.Holder;
+import io.silkkv.ops.certs.CertificateKind;
 import io.silkkv.ops.certs.Subject;
 import io.silkkv.ops.it.Checkout;
 import java.io.IOException;
@@ -69,11 +69,11 @@ class KubernetesScaleIT {
     CertificateDirectory certs = new CertificateDirectory(root.resolve("certs"), Clock.systemUTC());
     Subject node = Subject.node("silkkv-node", List.of("*" + DOMAIN));
     certs.provide(List.of(node, CertificateDirectory.ROOT));
-    mountSecret("node", certs, node, Holder.NODE);
-    mountSecret("root", certs, CertificateDirectory.ROOT, Holder.CLIENT);
+    mountSecret("node", certs, node, CertificateKind.NODE);
+    mountSecret("root", certs, CertificateDirectory.ROOT, CertificateKind.CLIENT);
   }
 
-  private void mountSecret(String name, CertificateDirectory certs, Subject subject, Holder holder)
+  private void mountSecret(String name, CertificateDirectory certs, Subject subject, CertificateKind holder)
       throws IOException {
     Path secret = Files.createDirectories(root.resolve("run/silkkv/" + name));
     Files.copy(certs.certificate(subject), secret.resolve("tls.crt"));

@@ -33,7 +33,7 @@ class MonitoringFilesTest {
   void everyAlertHasARunbookAndEveryRunbookAnAlert() throws IOException {
     List<String> headings =
         Pattern.compile("^## (\\w+)$", Pattern.MULTILINE)
-            .matcher(Files.readString(Path.of("../docs/runbooks.md")))
+            .matcher(Files.readString(Path.of("../docs/operate/runbooks.md")))
             .results()
             .map(match -> match.group(1))
             .toList();
@@ -43,7 +43,7 @@ class MonitoringFilesTest {
     for (JsonObject alert : MonitoringFiles.alerts()) {
       String name = at(alert, "alert").getAsString();
       assertThat(at(alert, "annotations.runbook").getAsString())
-          .isEqualTo("docs/runbooks.md#" + name.toLowerCase(Locale.ROOT));
+          .isEqualTo("docs/operate/runbooks.md#" + name.toLowerCase(Locale.ROOT));
       assertThat(at(alert, "annotations.summary").getAsString()).isNotBlank();
       assertThat(at(alert, "labels.severity").getAsString()).isIn("warning", "critical");
     }

@@ -3,10 +3,10 @@ package io.silkkv.ops.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.node.config.Capacity;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.NodeConfigLoader;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Capacity;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.NodeConfigLoader;
+import io.silkkv.node.platform.config.Setting;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

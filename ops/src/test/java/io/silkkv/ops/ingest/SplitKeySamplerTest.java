@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.node.platform.config.ClusterSettings;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;

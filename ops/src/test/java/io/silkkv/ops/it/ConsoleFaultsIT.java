@@ -9,7 +9,7 @@ import io.silkkv.client.KvClient;
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Tool;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -61,7 +61,7 @@ class ConsoleFaultsIT {
     browser = new Browser();
     browser.resize(1440, 1500);
     browser.prefer("light");
-    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1).withTls();
+    ClusterRequest request = ClusterRequest.exactly(3, TestPorts.inARow(30), 1).withTls();
     cluster = TestCluster.start(dir, request, TestCluster.launcher(), List.of());
     tab = new ConsoleTab(browser, cluster);
     adminToken = token("ada", "admin");

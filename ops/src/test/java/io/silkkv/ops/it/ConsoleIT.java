@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.Tool;
-import io.silkkv.node.admin.AdminHttp;
-import io.silkkv.node.console.ClusterConsole;
+import io.silkkv.node.observe.console.ClusterConsole;
+import io.silkkv.node.observe.http.AdminHttp;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;

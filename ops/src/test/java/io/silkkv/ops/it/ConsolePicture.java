@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.client.KvClient;
 import io.silkkv.engine.testkit.TestPorts;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.LocalCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <pre>
  * mvn -Dquick -Dno-release -pl ops -am -Dtest=NONE -Dit.test=ConsolePicture \
  *   -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false verify
- * pngquant --nofs -f -o docs/console.png ops/target/console/readme.png
+ * pngquant --nofs -f -o docs/operate/console.png ops/target/console/readme.png
  * </pre>
  */
 class ConsolePicture {
@@ -47,7 +47,7 @@ class ConsolePicture {
   void take(@TempDir Path dir) throws Exception {
     List<String> splitAt =
         IntStream.range(1, SHARDS).mapToObj(shard -> user(shard * USERS / SHARDS)).toList();
-    ClusterWish request = new ClusterWish(3, TestPorts.inARow(30), null, splitAt, UUID::randomUUID);
+    ClusterRequest request = new ClusterRequest(3, TestPorts.inARow(30), null, splitAt, UUID::randomUUID);
     try (Browser browser = new Browser();
         LocalCluster cluster =
             LocalCluster.open(dir, request, TestCluster.launcher(), System::nanoTime);

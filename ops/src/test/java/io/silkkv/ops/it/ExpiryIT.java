@@ -14,8 +14,8 @@ import io.silkkv.client.KvException;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupWriter;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.v1.LevelStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ class ExpiryIT {
 
   /** Puts a copy of the only backup in its place, which says that it is older. */
   private static void backdate(Path backups, Duration by) throws IOException {
-    try (Catalog catalog = Catalog.at(backups);
+    try (BackupCatalog catalog = BackupCatalog.at(backups);
         BackupWriter writer = catalog.begin(notice -> {})) {
       Backup old = catalog.read(catalog.ids().get(0));
       Files.delete(backups.resolve("backups/" + old.id() + ".json"));
@@ -117,7 +117,7 @@ class ExpiryIT {
               old.id(),
               old.taken().minus(by),
               old.clusterId(),
-              old.foundingId(),
+              old.incarnationId(),
               old.featureLevel(),
               old.shards(),
               old.access()));

@@ -9,8 +9,8 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.backup.catalog.ArchiveTest;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupKey;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.store.ObjectStore;
 import io.silkkv.ops.ingest.KeyRange;
@@ -61,7 +61,7 @@ class FollowFaultsIT {
         one.nextPoint();
         assertThat(one.output()).doesNotContain("gap");
       }
-      auditAll(Catalog.at(backups), bank);
+      auditAll(BackupCatalog.at(backups), bank);
     }
   }
 
@@ -97,7 +97,7 @@ class FollowFaultsIT {
       nextPoint();
       kill();
 
-      Catalog catalog = new Catalog(store, InstantSource.system(), key);
+      BackupCatalog catalog = new BackupCatalog(store, InstantSource.system(), key);
       auditAll(catalog, bank);
       assertThat(ArchiveTest.pointsOf(catalog).stream().map(PointName::series).distinct())
           .hasSize(1);
@@ -131,7 +131,7 @@ class FollowFaultsIT {
     }
   }
 
-  private void damageIsNoticed(ObjectStore store, Catalog catalog) throws IOException {
+  private void damageIsNoticed(ObjectStore store, BackupCatalog catalog) throws IOException {
     PointName point = ArchiveTest.pointsOf(catalog).get(1);
     List<String> paths =
         store.list("changes").stream()
@@ -158,7 +158,7 @@ class FollowFaultsIT {
     try (TestCluster cluster = PointInTimeIT.started(dir.resolve("cluster"), 3, 1)) {
       try (Following running = new Following(backups, cluster)) {
         running.nextPoint();
-        silkkv("backup", "prune", backups, "--backup", Catalog.at(backups).ids().get(0))
+        silkkv("backup", "prune", backups, "--backup", BackupCatalog.at(backups).ids().get(0))
             .ends(0, "");
         running.nextPoint();
         assertThat(running.output()).contains("was deleted; restore points have a gap");
@@ -207,7 +207,7 @@ class FollowFaultsIT {
     }
   }
 
-  private void auditAll(Catalog catalog, SeededBank bank) throws Exception {
+  private void auditAll(BackupCatalog catalog, SeededBank bank) throws Exception {
     List<PointName> points = ArchiveTest.pointsOf(catalog);
     assertThat(points).hasSizeGreaterThan(5);
     for (PointName point : points) {
@@ -215,7 +215,7 @@ class FollowFaultsIT {
     }
   }
 
-  private Map<String, Long> read(Catalog catalog, PointName point) throws Exception {
+  private Map<String, Long> read(BackupCatalog catalog, PointName point) throws Exception {
     Map<String, Long> state = new HashMap<>();
     try (var reader =
         new BackupReader(catalog, RestoreSource.of(catalog, point), KeyRange.ALL, dir)) {

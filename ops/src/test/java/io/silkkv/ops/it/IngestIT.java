@@ -13,7 +13,7 @@ import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.ingest.KeyRange;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -50,7 +50,7 @@ class IngestIT {
 
   @BeforeAll
   static void start(@TempDir Path home) throws Exception {
-    ClusterWish wanted = ClusterWish.exactly(1, TestPorts.inARow(10), 3);
+    ClusterRequest wanted = ClusterRequest.exactly(1, TestPorts.inARow(10), 3);
     cluster =
         TestCluster.inThisJvm(
             home, wanted, "io.policy=none", "node.shutdown-millis=1", "limits.value-bytes=1KiB");

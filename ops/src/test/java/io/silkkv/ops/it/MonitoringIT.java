@@ -12,7 +12,7 @@ import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.admin.BackupReports;
 import io.silkkv.ops.deploy.MonitoringFiles;
 import io.silkkv.ops.deploy.MonitoringFiles.Query;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.RecordBackupRequest;
 import java.io.IOException;
@@ -56,7 +56,7 @@ class MonitoringIT {
     cluster =
         TestCluster.inThisJvm(
             dir.resolve("nodes"),
-            ClusterWish.exactly(3, TestPorts.inARow(30), 2),
+            ClusterRequest.exactly(3, TestPorts.inARow(30), 2),
             "io.device-rate=200MB/s",
             "engine.memtable-bytes=1MiB");
     work();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +40,7 @@ class NodeRefusalIT {
   private LocalCluster open(String name) throws IOException {
     return LocalCluster.open(
         dir.resolve(name),
-        ClusterWish.exactly(1, TestPorts.inARow(10), 1),
+        ClusterRequest.exactly(1, TestPorts.inARow(10), 1),
         TestCluster.launcher(),
         System::nanoTime);
   }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.TestPorts;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.router.ShardMap;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,7 @@ class PlacementCommandsIT {
   private static TestCluster start(Path dir, String rule) throws Exception {
     return TestCluster.inThisJvm(
         dir,
-        ClusterWish.exactly(1, TestPorts.inARow(10), 2),
+        ClusterRequest.exactly(1, TestPorts.inARow(10), 2),
         "io.probe-millis=0",
         "node.zone=east",
         "cluster.keep-together=" + rule,

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PlannerRaceIT {
   @Test
   void aScriptGetsWhatItAsksForWhateverThePlannerHasBegun(@TempDir Path dir) throws Exception {
-    ClusterWish request = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterRequest request = ClusterRequest.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster =
         TestCluster.inThisJvm(
             dir, request, "raft.keep-log-entries=1", "raft.transfer-rate=256KiB/s")) {

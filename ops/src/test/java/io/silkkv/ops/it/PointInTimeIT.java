@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.client.KvClient;
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.backup.catalog.ArchiveTest;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.take.PointCutter;
 import io.silkkv.ops.base.Console;
@@ -365,15 +365,15 @@ class PointInTimeIT {
       TestCluster.within(TestCluster.START_LIMIT)
           .until(
               () ->
-                  ArchiveTest.pointsOf(Catalog.at(backups)).stream()
+                  ArchiveTest.pointsOf(BackupCatalog.at(backups)).stream()
                           .map(PointName::base)
                           .distinct()
                           .count()
                       > 1);
     }
-    assertThat(ArchiveTest.pointsOf(Catalog.at(backups)))
+    assertThat(ArchiveTest.pointsOf(BackupCatalog.at(backups)))
         .map(PointName::series)
-        .containsOnly(Catalog.at(backups).ids().get(0));
+        .containsOnly(BackupCatalog.at(backups).ids().get(0));
     assertThat(silkkv("status", "--json", live).out())
         .containsPattern("last_restore_point\": ?[^ n]");
     silkkv(words.apply(lines.get(1)).toArray()).ends(0, "restorable");

@@ -10,9 +10,9 @@ import io.silkkv.client.KvClient;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Together;
 import io.silkkv.node.boot.StartException;
-import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.platform.fault.FaultHandler;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.resp.RespServer;
 import io.silkkv.v1.ReplicaStatus;
@@ -36,10 +36,10 @@ class RefoundingIT {
   void commandsUseNeitherOfTwoClusters() throws Exception {
     try (TestCluster one =
             TestCluster.inThisJvm(
-                dir.resolve("a"), ClusterWish.exactly(1, TestPorts.inARow(10), 1));
+                dir.resolve("a"), ClusterRequest.exactly(1, TestPorts.inARow(10), 1));
         TestCluster two =
             TestCluster.inThisJvm(
-                dir.resolve("b"), ClusterWish.exactly(1, TestPorts.inARow(10), 1))) {
+                dir.resolve("b"), ClusterRequest.exactly(1, TestPorts.inARow(10), 1))) {
       String both = address(one, "n1") + "," + address(two, "n1");
 
       silkkv("status", "--endpoint", both).ends(2, "different clusters");
@@ -52,7 +52,7 @@ class RefoundingIT {
 
   @Test
   void theMajorityGoesOnAndTheOldNodeKeepsItsData() throws Exception {
-    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    ClusterRequest request = ClusterRequest.exactly(3, TestPorts.inARow(30), 1);
     try (TestCluster cluster =
             TestCluster.inThisJvm(dir.resolve("cluster"), request, "cluster.bootstrap=true");
         RespServer gateway = gateway(cluster)) {

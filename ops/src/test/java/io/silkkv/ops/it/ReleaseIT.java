@@ -48,7 +48,7 @@ class ReleaseIT {
         .doesNotContain("silkkv-lab", "rocksdb", "jetcd", "jraft", "junit", "node_modules");
     assertThat(installed.resolve("share/proto/silkkv/v1/kv.proto"))
         .hasSameBinaryContentAs(Checkout.file("router/src/main/protobuf/silkkv/v1/kv.proto"));
-    String advisories = Files.readString(installed.resolve("docs/security.md"));
+    String advisories = Files.readString(installed.resolve("docs/operate/security.md"));
     assertThat(Pattern.compile("[\\w.-]+\\.jar").matcher(advisories).results())
         .isNotEmpty()
         .allSatisfy(

@@ -7,7 +7,7 @@ import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.certs.CertificateDirectory;
-import io.silkkv.ops.certs.Holder;
+import io.silkkv.ops.certs.CertificateKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -175,7 +175,7 @@ class RespIT {
             "token create shop --out " + dir.resolve("token"))) {
       Invocation.run(root(), (Object[]) (line + " " + endpoint).split(" ", -1)).ends(0, "");
     }
-    String cli = "redis-cli -p " + secure + " --tls --cacert " + certs.ca(Holder.NODE);
+    String cli = "redis-cli -p " + secure + " --tls --cacert " + certs.ca(CertificateKind.NODE);
     String shop = "REDISCLI_AUTH=$(cat token) " + cli;
 
     assertThat(shell(cli + " get cart:1")).startsWith("NOAUTH");
@@ -218,7 +218,7 @@ class RespIT {
   void takenPortsAndMissingCredentialsEndAStart() throws IOException {
     silkkv("up", "--resp", plain, "--dir", dir.resolve("other")).ends(75, "--resp PORT");
     silkkv("resp", endpoint, "--listen", plain).ends(75, "with --listen");
-    silkkv("resp", endpoint, "--listen", TestPorts.inARow(1), "--cacert", certs.ca(Holder.NODE))
+    silkkv("resp", endpoint, "--listen", TestPorts.inARow(1), "--cacert", certs.ca(CertificateKind.NODE))
         .ends(77, "");
   }
 }

@@ -9,8 +9,8 @@ import io.silkkv.client.WatchOptions;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.backup.catalog.Catalog;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.router.Shard;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,10 +30,10 @@ class RestoreIT {
   @TempDir Path dir;
 
   static TestCluster cluster(Path dir, int nodes, int shards) throws Exception {
-    return cluster(dir, ClusterWish.exactly(nodes, TestPorts.inARow(10 * nodes), shards));
+    return cluster(dir, ClusterRequest.exactly(nodes, TestPorts.inARow(10 * nodes), shards));
   }
 
-  private static TestCluster cluster(Path dir, ClusterWish request) throws Exception {
+  private static TestCluster cluster(Path dir, ClusterRequest request) throws Exception {
     TestCluster cluster = TestCluster.inThisJvm(dir, request);
     return cluster;
   }
@@ -112,7 +112,7 @@ class RestoreIT {
       // This backup holds ingested tables.
       silkkv("backup", backups, target).ends(0, "");
       silkkv("restore", backups, source).ends(2, "several clusters");
-      String newest = Catalog.at(backups).ids().get(1);
+      String newest = BackupCatalog.at(backups).ids().get(1);
       silkkv("restore", backups, source, "--backup", newest, "--overwrite", "-y").ends(0, "3 keys");
       assertThat(source.digest().hex()).isEqualTo(digest);
       assertThat(source.client().get("a").orElseThrow().version()).isGreaterThan(2L << 32);
@@ -155,7 +155,7 @@ class RestoreIT {
       asRoot(source, "user", "remove", "fired").ends(0, "");
       asRoot(source, "backup", backups).ends(0, "");
     }
-    String older = "--backup=" + Catalog.at(backups).ids().get(0);
+    String older = "--backup=" + BackupCatalog.at(backups).ids().get(0);
 
     try (TestCluster open = cluster(dir.resolve("open"), 1, 1)) {
       for (String way : List.of(older, "--overwrite", "--only-missing", "--prefix=salaries/")) {
@@ -178,7 +178,7 @@ class RestoreIT {
   }
 
   private TestCluster secure(String name) throws Exception {
-    return cluster(dir.resolve(name), ClusterWish.exactly(1, TestPorts.inARow(10), 1).withTls());
+    return cluster(dir.resolve(name), ClusterRequest.exactly(1, TestPorts.inARow(10), 1).withTls());
   }
 
   private static Invocation asRoot(TestCluster cluster, Object... words) {
@@ -202,7 +202,7 @@ class RestoreIT {
   @Test
   void aClusterThatIsFoundedAgainWithItsIdIsAnother() throws Exception {
     Path backups = dir.resolve("backups");
-    ClusterWish same = new ClusterWish(1, TestPorts.inARow(10), 1, null, () -> new UUID(7, 0));
+    ClusterRequest same = new ClusterRequest(1, TestPorts.inARow(10), 1, null, () -> new UUID(7, 0));
     String token;
     try (TestCluster first = cluster(dir.resolve("first"), same)) {
       first.client().put("a", "precious");
@@ -212,7 +212,7 @@ class RestoreIT {
       }
       silkkv("backup", backups, first).ends(0, "");
     }
-    String precious = Catalog.at(backups).ids().get(0);
+    String precious = BackupCatalog.at(backups).ids().get(0);
 
     try (TestCluster again = cluster(dir.resolve("again"), same)) {
       silkkv("kv", "watch", "--prefix=a", "--after", token, again).ends(2, "founded again");
@@ -240,7 +240,7 @@ class RestoreIT {
       String before = live.digest().hex();
       silkkv("restore", backups, live, "--prefix=p/").ends(2, "the backup's 3");
 
-      Catalog catalog = Catalog.at(backups);
+      BackupCatalog catalog = BackupCatalog.at(backups);
       for (Backup.File file : catalog.read(catalog.ids().get(0)).files()) {
         Path path = backups.resolve("files").resolve(file.sha256());
         byte[] bytes = Files.readAllBytes(path);

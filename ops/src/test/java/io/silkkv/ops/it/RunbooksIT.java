@@ -11,10 +11,10 @@ import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Together;
 import io.silkkv.node.KvNode;
-import io.silkkv.node.config.Capacity;
-import io.silkkv.node.config.NodeConfig;
-import io.silkkv.node.config.NodeConfigLoader;
-import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.platform.config.Capacity;
+import io.silkkv.node.platform.config.NodeConfig;
+import io.silkkv.node.platform.config.NodeConfigLoader;
+import io.silkkv.node.platform.fault.FaultHandler;
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.Console;
@@ -223,7 +223,7 @@ class RunbooksIT {
   /** Runs those commands of a section that contain a text, on a node's machine. */
   private String follow(String heading, int node, String with) throws IOException {
     List<String> commands =
-        Files.readAllLines(Checkout.file("docs/runbooks.md")).stream()
+        Files.readAllLines(Checkout.file("docs/operate/runbooks.md")).stream()
             .dropWhile(line -> !line.endsWith("# " + heading))
             .skip(1)
             .takeWhile(line -> !line.startsWith("#"))

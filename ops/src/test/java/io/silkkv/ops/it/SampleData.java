@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
@@ -24,7 +24,7 @@ import java.util.UUID;
  */
 final class SampleData {
   /** Raft's addresses are part of the data. No other test takes these ports. */
-  static final ClusterWish STORED_CLUSTER = ClusterWish.exactly(3, 23_400, 1);
+  static final ClusterRequest STORED_CLUSTER = ClusterRequest.exactly(3, 23_400, 1);
 
   private static final String PREFIX = "sample/";
   private static final List<String> ONCE = List.of("0-flushed", "z-flushed", "z-logged");

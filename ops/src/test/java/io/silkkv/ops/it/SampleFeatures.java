@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.ScanOptions;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Mutation;
@@ -50,7 +50,7 @@ final class SampleFeatures {
   }
 
   /** A cluster for {@link #write}. */
-  static TestCluster start(Path root, ClusterWish request, Launcher build) throws Exception {
+  static TestCluster start(Path root, ClusterRequest request, Launcher build) throws Exception {
     for (String node : List.of("n1", "n2", "n3")) {
       Files.createDirectories(SecondVolume.of(root, node));
     }

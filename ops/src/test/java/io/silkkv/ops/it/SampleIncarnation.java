@@ -3,7 +3,7 @@ package io.silkkv.ops.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.client.ScanOptions;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.router.ShardMap;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class SampleIncarnation {
   private static final String DIRECTORY = "founding";
-  private static final ClusterWish CLUSTER = ClusterWish.exactly(1, 23_400, 1);
+  private static final ClusterRequest CLUSTER = ClusterRequest.exactly(1, 23_400, 1);
   private static final String[] SETTINGS = {"cluster.groups=1"};
   private static final long TERM_AFTER_A_LOSS = 1_000_000_000_000_000L;
 
@@ -49,7 +49,7 @@ final class SampleIncarnation {
       assertThat(cluster.replica("n1", TestCluster.DATA_SHARD).getTerm())
           .isGreaterThan(TERM_AFTER_A_LOSS);
       ShardMap map = cluster.admin().map().shards();
-      assertThat(map.foundingId()).isNotEqualTo(map.clusterId());
+      assertThat(map.incarnationId()).isNotEqualTo(map.clusterId());
     }
     assertThat(incarnation).hasBinaryContent(stored);
   }

@@ -8,11 +8,11 @@ import io.grpc.stub.BlockingClientCall;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
-import io.silkkv.raftsm.command.Attempt;
-import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.StepCodec;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.PartRequest;
@@ -37,7 +37,7 @@ enum SampleIntents {
   LEVEL_SEVEN;
 
   private static final String DIRECTORY = "intents";
-  private static final ClusterWish CLUSTER = ClusterWish.exactly(3, 23_400, 2);
+  private static final ClusterRequest CLUSTER = ClusterRequest.exactly(3, 23_400, 2);
   private static final String[] SETTINGS = {"cluster.groups=2", "placement.automatic=false"};
   private static final List<String> SHARDS = List.of("0/", "z/");
   private static final String LARGE = "touched".repeat(10_000);
@@ -76,8 +76,8 @@ enum SampleIntents {
       return part == 1 || !isDecided();
     }
 
-    Span span(String shard) {
-      return new Span(Slice.utf8(shard + this + "/count"), Slice.utf8(shard + this + "/touch"));
+    PartSpan span(String shard) {
+      return new PartSpan(Slice.utf8(shard + this + "/count"), Slice.utf8(shard + this + "/touch"));
     }
   }
 
@@ -137,8 +137,8 @@ enum SampleIntents {
   }
 
   private PartRequest prepare(Transaction transaction, int part) throws Exception {
-    List<Span> spans = SHARDS.stream().map(transaction::span).toList();
-    Attempt attempt = new Attempt(transaction.name().hashCode(), 1, 0);
+    List<PartSpan> spans = SHARDS.stream().map(transaction::span).toList();
+    TransactionAttempt attempt = new TransactionAttempt(transaction.name().hashCode(), 1, 0);
     boolean decides = decides(transaction, part);
     boolean counts = transaction.counts(part);
     long counters = counts ? 1L << (decides ? 0 : part) : 0;

@@ -9,10 +9,10 @@ import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.StoredState;
 import io.silkkv.engine.version.TableMetadata;
-import io.silkkv.node.runtime.LocalMount;
-import io.silkkv.node.runtime.Mount;
-import io.silkkv.node.storage.DataDirectory;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.node.platform.disk.LocalMount;
+import io.silkkv.node.platform.disk.Mount;
+import io.silkkv.node.platform.storage.DataDirectory;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.v1.BackupDates;
 import java.io.IOException;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 final class SampleLevelEight {
   private static final String DIRECTORY = "level-eight";
-  private static final ClusterWish CLUSTER = ClusterWish.exactly(1, 23_400, 1);
+  private static final ClusterRequest CLUSTER = ClusterRequest.exactly(1, 23_400, 1);
   private static final String[] SETTINGS = {"cluster.groups=1", "placement.automatic=false"};
 
   /** Its keys lie in the first shard. */

@@ -12,7 +12,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import io.silkkv.client.KvClient;
 import io.silkkv.engine.testkit.TestPorts;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.resp.RespServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -71,7 +71,7 @@ class SecretsIT {
 
   @Test
   void onlyAnAdminWhoAsksSeesAWholeKey(@TempDir Path dir) throws Exception {
-    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    ClusterRequest request = ClusterRequest.exactly(3, TestPorts.inARow(30), 1);
     Path bundle = dir.resolve("why.zip");
     try (TestCluster cluster =
         TestCluster.inThisJvm(

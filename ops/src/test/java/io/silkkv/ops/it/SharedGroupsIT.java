@@ -8,7 +8,7 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.WriteResult;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.router.Group;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -36,7 +36,7 @@ class SharedGroupsIT {
 
   @Test
   void operationsSurviveWritesAndARestartAndLeaveNoOrphan(@TempDir Path dir) throws Exception {
-    ClusterWish request = ClusterWish.exactly(4, TestPorts.inARow(40), 8);
+    ClusterRequest request = ClusterRequest.exactly(4, TestPorts.inARow(40), 8);
     try (TestCluster cluster =
         TestCluster.inThisJvm(
             dir,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.backup.catalog.ArchiveTest;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +26,7 @@ class StoredArchiveIT {
   void bothStillRestore(String version) throws Exception {
     unpack(version);
     Path plain = dir.resolve("plain");
-    List<PointName> points = ArchiveTest.pointsOf(Catalog.at(plain));
+    List<PointName> points = ArchiveTest.pointsOf(BackupCatalog.at(plain));
     PointName last = points.get(points.size() - 1);
     assertWhole(plain, "--at=" + last.taken());
     run("backup export", plain).ends(0, "\"later\"");

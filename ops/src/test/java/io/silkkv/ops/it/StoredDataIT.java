@@ -9,7 +9,7 @@ import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.router.FeatureLevel;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class StoredDataIT {
   @Test
   void aKilledClusterWithAllFeaturesGoesOnAndItsBackupRestores() throws Exception {
     Release.SECOND.unpackCluster(dir);
-    ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterRequest single = ClusterRequest.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
         TestCluster empty = TestCluster.inThisJvm(dir.resolve("restored"), single)) {
       SampleFeatures features = new SampleFeatures(cluster);
@@ -62,7 +62,7 @@ class StoredDataIT {
   @Test
   void aKilledClusterWithBlobFilesAndHashesGoesOnAndItsBackupRestores() throws Exception {
     Release.THIRD.unpackCluster(dir);
-    ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterRequest single = ClusterRequest.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
         TestCluster empty = TestCluster.inThisJvm(dir.resolve("restored"), single)) {
       SampleLevelSix sample = new SampleLevelSix(cluster);
@@ -79,7 +79,7 @@ class StoredDataIT {
       Release release, boolean hasRecordings) throws Exception {
     release.unpackCluster(dir);
     assertThat(SampleLevelSeven.earlyChildren(dir)).hasSize(2);
-    ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterRequest single = ClusterRequest.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
         TestCluster empty = TestCluster.inThisJvm(dir.resolve("restored"), single)) {
       SampleLevelSeven sample = new SampleLevelSeven(cluster);

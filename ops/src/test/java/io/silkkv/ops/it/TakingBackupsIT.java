@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.silkkv.client.KvBatch;
 import io.silkkv.engine.testkit.TestPorts;
-import io.silkkv.node.backup.VotesFile;
+import io.silkkv.node.serve.backup.VotesFile;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.take.BackupRun;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.restore.BackupReader;
 import io.silkkv.v1.BackupGrpc;
 import io.silkkv.v1.DropCutRequest;
@@ -60,7 +60,7 @@ class TakingBackupsIT {
   private final List<String> notes = new ArrayList<>();
   private Path root;
   private TestCluster cluster;
-  private Catalog catalog;
+  private BackupCatalog catalog;
 
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
@@ -68,7 +68,7 @@ class TakingBackupsIT {
     cluster =
         TestCluster.inThisJvm(
             dir,
-            ClusterWish.exactly(3, TestPorts.inARow(30), 2),
+            ClusterRequest.exactly(3, TestPorts.inARow(30), 2),
             "cluster.groups=2",
             "engine.options=l0-compaction-trigger=16",
             "node.shutdown-millis=1s");
@@ -76,7 +76,7 @@ class TakingBackupsIT {
 
   @BeforeEach
   void newCatalog(@TempDir Path dir) {
-    catalog = Catalog.at(dir);
+    catalog = BackupCatalog.at(dir);
     notes.clear();
   }
 

@@ -11,7 +11,7 @@ import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.load.RecordDigest;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
@@ -103,11 +103,11 @@ final class TestCluster implements AutoCloseable {
 
   static TestCluster start(Path dir, int nodes, int shards, List<String> settings)
       throws IOException, InterruptedException {
-    ClusterWish request = ClusterWish.exactly(nodes, TestPorts.inARow(10 * nodes), shards);
+    ClusterRequest request = ClusterRequest.exactly(nodes, TestPorts.inARow(10 * nodes), shards);
     return start(dir, request, launcher(), settings);
   }
 
-  static TestCluster start(Path dir, ClusterWish request, Launcher build, List<String> settings)
+  static TestCluster start(Path dir, ClusterRequest request, Launcher build, List<String> settings)
       throws IOException, InterruptedException {
     LocalCluster cluster = LocalCluster.open(dir, request, build, System::nanoTime);
     TestCluster started = new TestCluster(cluster, settings);
@@ -125,13 +125,13 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** For nodes whose disks or ports are prepared first; {@link #restartAll} starts them. */
-  static TestCluster notStarted(Path dir, ClusterWish request, List<String> settings)
+  static TestCluster notStarted(Path dir, ClusterRequest request, List<String> settings)
       throws IOException {
     return new TestCluster(LocalCluster.open(dir, request, launcher(), System::nanoTime), settings);
   }
 
   /** For tests in which no process must die: the nodes share this JVM's loaded classes. */
-  static TestCluster inThisJvm(Path dir, ClusterWish request, String... settings) throws Exception {
+  static TestCluster inThisJvm(Path dir, ClusterRequest request, String... settings) throws Exception {
     LocalCluster cluster = LocalCluster.open(dir, request, LAUNCHER, System::nanoTime);
     TestCluster started = new TestCluster(cluster, List.of(settings));
     try {

@@ -9,7 +9,7 @@ import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.certs.CertificateDirectory;
-import io.silkkv.ops.certs.Holder;
+import io.silkkv.ops.certs.CertificateKind;
 import io.silkkv.ops.certs.Subject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -73,7 +73,7 @@ class TlsIT {
         .until(() -> !up.isAlive() || Files.readString(dir.resolve("out")).contains("Ctrl-C"));
     assertThat(dir.resolve("out"))
         .content()
-        .contains("https://", "export SILKKV_CACERT=" + certs.ca(Holder.NODE));
+        .contains("https://", "export SILKKV_CACERT=" + certs.ca(CertificateKind.NODE));
     assertThat(files.resolve("node.n1.crt")).hasContent(byOpenssl);
     for (String line :
         List.of(

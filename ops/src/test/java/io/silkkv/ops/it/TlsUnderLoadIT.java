@@ -8,10 +8,10 @@ import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.certs.CertificateDirectory;
-import io.silkkv.ops.certs.Holder;
+import io.silkkv.ops.certs.CertificateKind;
 import io.silkkv.ops.certs.Subject;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.ClusterSpec;
-import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.router.tls.ClientTls;
 import io.silkkv.router.tls.Pem;
 import java.io.IOException;
@@ -42,7 +42,7 @@ class TlsUnderLoadIT {
 
   @Test
   void certificatesAndCasAreReplaced() throws Exception {
-    ClusterWish wanted = ClusterWish.exactly(3, TestPorts.inARow(30), 2).withTls();
+    ClusterRequest wanted = ClusterRequest.exactly(3, TestPorts.inARow(30), 2).withTls();
     try (TestCluster cluster =
             TestCluster.start(
                 dir, wanted, TestCluster.launcher(), List.of("tls.reload-millis=200"));
@@ -66,7 +66,7 @@ class TlsUnderLoadIT {
       // The new CAs end first, so the metric shows when a node has them.
       certs.rotateCa(YEAR);
       long end =
-          Pem.certificates(certs.ca(Holder.CLIENT))
+          Pem.certificates(certs.ca(CertificateKind.CLIENT))
               .get(0)
               .getNotAfter()
               .toInstant()
@@ -159,8 +159,8 @@ class TlsUnderLoadIT {
               "tls.mode=" + mode,
               "tls.cert=" + certs.certificate(node(id)),
               "tls.key=" + certs.key(node(id)),
-              "tls.ca=" + certs.ca(Holder.NODE),
-              "tls.client-ca=" + certs.ca(Holder.CLIENT)));
+              "tls.ca=" + certs.ca(CertificateKind.NODE),
+              "tls.client-ca=" + certs.ca(CertificateKind.CLIENT)));
     }
   }
 

@@ -11,7 +11,7 @@ import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.testkit.Needs;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Tool;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.router.FeatureLevel;
@@ -43,7 +43,7 @@ class UpgradeIT {
 
   @Test
   void transactionsAndALockOfItsSdkGoOnThroughARollingUpgrade() throws Exception {
-    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    ClusterRequest request = ClusterRequest.exactly(3, TestPorts.inARow(30), 1);
     try (TestCluster cluster =
         SampleFeatures.start(dir.resolve("cluster"), request, install(LATEST.launcher()))) {
       awaitFeatures(cluster);
@@ -195,7 +195,7 @@ class UpgradeIT {
   }
 
   private TestCluster oldCluster(Release release, List<String> settings) throws Exception {
-    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    ClusterRequest request = ClusterRequest.exactly(3, TestPorts.inARow(30), 1);
     TestCluster cluster =
         TestCluster.start(dir.resolve("cluster"), request, install(release.launcher()), settings);
     awaitFeatures(cluster);

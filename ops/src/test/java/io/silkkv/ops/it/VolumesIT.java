@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.load.RecordDigest;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.v1.VolumeStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ class VolumesIT {
     Path b = Files.createDirectory(dir.resolve("b"));
     Path c = Files.createDirectory(dir.resolve("c"));
     String three = "node.data-dirs=" + b + "," + c;
-    ClusterWish request = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterRequest request = ClusterRequest.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster started =
         TestCluster.inThisJvm(
             dir.resolve("cluster"), request, "io.policy=none", "node.shutdown-millis=1")) {

@@ -10,7 +10,7 @@ import io.silkkv.client.KvWatch;
 import io.silkkv.client.WatchOptions;
 import io.silkkv.client.WatchToken;
 import io.silkkv.engine.testkit.TestPorts;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +25,7 @@ class WatchAfterLossIT {
   @Test
   void aTokenFromBeforeAnAcceptedLossIsRefusedAndALaterOneWorks(@TempDir Path dir)
       throws Exception {
-    ClusterWish request = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterRequest request = ClusterRequest.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster =
         TestCluster.inThisJvm(dir.resolve("cluster"), request, "io.probe-millis=0")) {
       KvClient client = cluster.client();

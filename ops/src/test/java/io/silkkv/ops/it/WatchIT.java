@@ -12,7 +12,7 @@ import io.silkkv.client.WatchOptions;
 import io.silkkv.client.WatchToken;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +36,7 @@ class WatchIT {
 
   @Test
   void everyKindOfChangeReachesTheClientAndTheShell(@TempDir Path dir) throws Exception {
-    ClusterWish request = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    ClusterRequest request = ClusterRequest.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster =
         TestCluster.inThisJvm(dir.resolve("cluster"), request, "io.probe-millis=0")) {
       KvClient client = cluster.client();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.testkit.TestPorts;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WipedNodeIT {
   @Test
   void itIsANewPeerOrItsShardMapTellsItWhatItHad(@TempDir Path dir) throws Exception {
-    ClusterWish request = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    ClusterRequest request = ClusterRequest.exactly(3, TestPorts.inARow(30), 1);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, request, "cluster.bootstrap=true")) {
       cluster.client().put("key", "acknowledged");
       replaceDisk(cluster, "n3");

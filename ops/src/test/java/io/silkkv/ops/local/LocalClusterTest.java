@@ -3,8 +3,8 @@ package io.silkkv.ops.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.node.config.NodeConfigLoader;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.NodeConfigLoader;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
@@ -43,17 +43,17 @@ class LocalClusterTest {
         """);
   }
 
-  private LocalCluster open(ClusterWish request, Launcher launcher) throws IOException {
+  private LocalCluster open(ClusterRequest request, Launcher launcher) throws IOException {
     return LocalCluster.open(dir.resolve("cluster"), request, launcher, System::nanoTime);
   }
 
-  private static ClusterWish request(Integer nodes, Integer shards, List<String> splitAt) {
-    return new ClusterWish(nodes, 17400, shards, splitAt, () -> ID);
+  private static ClusterRequest request(Integer nodes, Integer shards, List<String> splitAt) {
+    return new ClusterRequest(nodes, 17400, shards, splitAt, () -> ID);
   }
 
   @Test
   void commandsFindAClusterWithoutOptionsByDefault() throws IOException {
-    try (LocalCluster cluster = open(new ClusterWish(null, null, null, null, () -> ID), good())) {
+    try (LocalCluster cluster = open(new ClusterRequest(null, null, null, null, () -> ID), good())) {
       assertThat(cluster.spec().endpoints())
           .containsExactly("127.0.0.1:7400", "127.0.0.1:7410", "127.0.0.1:7420");
     }
@@ -76,7 +76,7 @@ class LocalClusterTest {
 
   private String configWithGroups(Integer groups) throws IOException {
     try (LocalCluster cluster =
-        open(new ClusterWish(1, 17400, 8, null, groups, () -> ID), good())) {
+        open(new ClusterRequest(1, 17400, 8, null, groups, () -> ID), good())) {
       cluster.directory().writeNodeConfig(cluster.spec(), "n1", true);
       return Files.readString(cluster.directory().configFile("n1"));
     }
@@ -257,7 +257,7 @@ class LocalClusterTest {
   }
 
   private void openWhileTaken(int basePort, int taken) throws IOException {
-    ClusterWish request = ClusterWish.exactly(3, basePort, 1);
+    ClusterRequest request = ClusterRequest.exactly(3, basePort, 1);
     LocalCluster.open(dir.resolve("cluster"), request, good(), () -> 0, port -> port != taken)
         .close();
   }

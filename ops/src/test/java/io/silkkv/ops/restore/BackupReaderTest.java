@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.LsmEngine;
 import io.silkkv.engine.api.EngineException;
@@ -16,12 +15,13 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
-import io.silkkv.node.backup.VotesFile;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.node.serve.backup.VotesFile;
 import io.silkkv.ops.backup.catalog.ArchiveTest;
 import io.silkkv.ops.backup.catalog.ArchiveWriter;
 import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupWriter;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.ingest.KeyRange;
 import io.silkkv.router.FeatureLevel;
@@ -52,11 +52,11 @@ class BackupReaderTest {
   private static final long CLOCK = 5_000;
 
   @TempDir private Path dir;
-  private Catalog catalog;
+  private BackupCatalog catalog;
 
   @BeforeEach
   void open() {
-    catalog = Catalog.at(dir.resolve("backups"));
+    catalog = BackupCatalog.at(dir.resolve("backups"));
   }
 
   @AfterEach

@@ -3,7 +3,7 @@ package io.silkkv.ops.restore;
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.ingest.KeyRange;
 import io.silkkv.ops.ingest.ScratchDirectory;
 import java.io.IOException;
@@ -25,7 +25,7 @@ public final class TextImages {
 
   /** The keys with a prefix. */
   public static SortedMap<String, Restored> read(
-      Catalog catalog, RestoreSource source, String prefix, Path scratch)
+      BackupCatalog catalog, RestoreSource source, String prefix, Path scratch)
       throws InterruptedException {
     SortedMap<String, Restored> keys = new TreeMap<>();
     KeyRange scope = KeyRange.ofPrefix(ByteString.copyFromUtf8(prefix));

@@ -5,7 +5,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.Condition.NoneNewer;
-import io.silkkv.raftsm.command.Stretch;
+import io.silkkv.raftsm.command.KeyInterval;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -60,7 +60,7 @@ final class EntryRanges {
   private @Nullable Slice firstNewer(Slice start, Slice end, long sequence) {
     Slice key = engine.firstNewer(start, end, sequence, pending.clock());
     while (key != null && pending.version(key) == 0) {
-      key = engine.firstNewer(Stretch.next(key), end, sequence, pending.clock());
+      key = engine.firstNewer(KeyInterval.next(key), end, sequence, pending.clock());
     }
     return key;
   }

@@ -2,9 +2,9 @@ package io.silkkv.raftsm.apply;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.transaction.Intent;
@@ -33,7 +33,7 @@ public record Lookup(StorageEngine engine, Slice key, long maxValueBytes) {
 
   /** What a command reads if its conditions hold. Reads no file. */
   public static List<Lookup> of(
-      Command command, StorageEngine engine, Function<Attempt, @Nullable Intent> intents) {
+      Command command, StorageEngine engine, Function<TransactionAttempt, @Nullable Intent> intents) {
     List<Lookup> all = new ArrayList<>();
     for (Condition condition : command.conditions()) {
       int bytes = condition instanceof Condition.ValueEquals equals ? equals.value().length() : 0;

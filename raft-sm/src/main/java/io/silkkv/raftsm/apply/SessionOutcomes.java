@@ -1,7 +1,6 @@
 package io.silkkv.raftsm.apply;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
 import io.silkkv.raftsm.command.CommandResult;
@@ -9,6 +8,7 @@ import io.silkkv.raftsm.command.CommandResult.Counted;
 import io.silkkv.raftsm.command.CommandResult.Unsettled;
 import io.silkkv.raftsm.command.CommandResult.Written;
 import io.silkkv.raftsm.command.ResultCodec;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.Versions;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +100,7 @@ final class SessionOutcomes {
   }
 
   /** Gives an attempt's outcome its versions; false if no such outcome waits for them. */
-  boolean settle(long sequence, Attempt attempt, Versions versions) {
+  boolean settle(long sequence, TransactionAttempt attempt, Versions versions) {
     if (results.get(sequence) instanceof Unsettled outcome && outcome.attempt().equals(attempt)) {
       put(sequence, new Written(0, outcome.counters(), versions));
       return true;

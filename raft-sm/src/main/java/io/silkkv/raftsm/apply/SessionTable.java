@@ -2,7 +2,6 @@ package io.silkkv.raftsm.apply;
 
 import static io.silkkv.raftsm.apply.SessionOutcomes.RESULT_BYTES;
 
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
 import io.silkkv.raftsm.command.CommandResult;
@@ -11,6 +10,7 @@ import io.silkkv.raftsm.command.CommandResult.TooManyClients;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.Versions;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -324,7 +324,7 @@ public final class SessionTable {
   }
 
   /** Gives an attempt's outcome its versions, unless that is forgotten. */
-  void settle(SessionStamp stamp, Attempt attempt, Versions versions) {
+  void settle(SessionStamp stamp, TransactionAttempt attempt, Versions versions) {
     Session session = sessions.get(stamp.clientId());
     if (session == null) {
       return;

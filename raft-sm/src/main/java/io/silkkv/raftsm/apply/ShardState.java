@@ -8,7 +8,7 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.Ingest;
-import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.TimeStamp;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.command.WallOrigins;
@@ -163,7 +163,7 @@ public final class ShardState {
   }
 
   /** Whether no key of a part was given away. */
-  boolean holds(Span span) {
+  boolean holds(PartSpan span) {
     return end == null || !span.reaches(end);
   }
 

@@ -3,12 +3,12 @@ package io.silkkv.raftsm.apply;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.raftsm.command.KeyInterval;
 import io.silkkv.raftsm.command.SessionStamp;
-import io.silkkv.raftsm.command.Stretch;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.TransactionStep.Abort;
 import io.silkkv.raftsm.command.TransactionStep.Commit;
@@ -48,7 +48,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
   private static final CommandResult ENDED = new CommandResult.Ended(0);
 
   /** The yes that a part has given; null when it has not. */
-  @Nullable CommandResult vote(Attempt attempt, int part) {
+  @Nullable CommandResult vote(TransactionAttempt attempt, int part) {
     Intent intent = intents.get(attempt);
     return intent != null && intent.has(part)
         ? new CommandResult.Prepared(intent.counters())
@@ -70,7 +70,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
       return new CommandResult.Refused(floor);
     }
     if (step.mode() == Prepare.Mode.CAPPED && intents.bytes() >= CAPPED_BYTES) {
-      return new CommandResult.Crowded();
+      return new CommandResult.TooManyIntents();
     }
     PendingWrites draft = pending.draft();
     CommandResult result = execute.apply(draft);
@@ -86,7 +86,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
     } else {
       Intent lean = withoutTouchedValues(intent, command, pending);
       if (lean.touchedBytes() > 0 && intents.bytes() >= TOUCHING_BYTES) {
-        return new CommandResult.Crowded();
+        return new CommandResult.TooManyIntents();
       }
       intents.add(lean);
     }
@@ -103,7 +103,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
     List<Slice> reads = keysRead(command);
     long expiresAt = reads.stream().mapToLong(pending::expiresAt).reduce(0, Intent::earlier);
     reads.addAll(step.reads());
-    List<Stretch> ranges = new ArrayList<>();
+    List<KeyInterval> ranges = new ArrayList<>();
     for (Condition condition : command.conditions()) {
       if (condition instanceof Condition.NoneNewer range) {
         ranges.add(range.interval());
@@ -212,7 +212,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
       settle.calls().forEach(this::settle);
       return ENDED;
     }
-    for (Attempt attempt : ((Forget) step).attempts()) {
+    for (TransactionAttempt attempt : ((Forget) step).attempts()) {
       Intent intent = intents.get(attempt);
       if (intent != null && intent.committed()) {
         intents.remove(attempt);
@@ -221,7 +221,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
     return ENDED;
   }
 
-  private CommandResult inquire(Attempt attempt, int part) {
+  private CommandResult inquire(TransactionAttempt attempt, int part) {
     CommandResult yes = vote(attempt, part);
     if (yes != null) {
       return yes;

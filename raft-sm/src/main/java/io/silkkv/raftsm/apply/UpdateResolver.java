@@ -107,7 +107,7 @@ final class UpdateResolver {
   }
 
   private long expiresAt(Update update) {
-    return update.lifetimeMillis() == 0 ? 0 : clock + update.lifetimeMillis();
+    return update.ttlMillis() == 0 ? 0 : clock + update.ttlMillis();
   }
 
   private @Nullable Fault touch(Update.Touch touch) {

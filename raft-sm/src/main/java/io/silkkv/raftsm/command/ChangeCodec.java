@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of a {@link RosterChange} within a log entry; see {@link EntryCodec}.
+ * The bytes of a {@link ShardSetChange} within a log entry; see {@link EntryCodec}.
  *
  * <pre>
  * change = 1:u8  count:varint  shard*                          (found)
@@ -19,21 +19,21 @@ import java.util.List;
 final class ChangeCodec {
   private ChangeCodec() {}
 
-  static void encode(RosterChange change, ByteWriter out) {
-    if (change instanceof RosterChange.Found found) {
+  static void encode(ShardSetChange change, ByteWriter out) {
+    if (change instanceof ShardSetChange.Found found) {
       out.u8(1).varint(found.shardIds().size());
       found.shardIds().forEach(out::varint);
-    } else if (change instanceof RosterChange.Divide divide) {
+    } else if (change instanceof ShardSetChange.SplitShard divide) {
       encode(divide.split(), out.u8(2).varint(divide.shardId()));
-    } else if (change instanceof RosterChange.Merge merge) {
+    } else if (change instanceof ShardSetChange.Merge merge) {
       out.u8(3).varint(merge.left()).varint(merge.right()).varint(merge.newShardId());
       out.bytes(merge.start()).bytes(merge.at()).bytes(merge.end());
-    } else if (change instanceof RosterChange.Release release) {
+    } else if (change instanceof ShardSetChange.Release release) {
       out.u8(4).varint(release.shardId()).varint(release.handoverId());
-    } else if (change instanceof RosterChange.Adopt adopt) {
+    } else if (change instanceof ShardSetChange.Adopt adopt) {
       out.u8(5).varint(adopt.shardId()).varint(adopt.term()).varint(adopt.index());
     } else {
-      out.u8(6).varint(((RosterChange.Drop) change).shardId());
+      out.u8(6).varint(((ShardSetChange.Drop) change).shardId());
     }
   }
 
@@ -41,17 +41,17 @@ final class ChangeCodec {
     out.varint(split.newShardId()).bytes(split.at()).bytes(split.end());
   }
 
-  static RosterChange decode(ByteReader in) {
+  static ShardSetChange decode(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
       case 1 -> decodeFound(in);
-      case 2 -> new RosterChange.Divide(in.varint(), decodeSplit(in));
+      case 2 -> new ShardSetChange.SplitShard(in.varint(), decodeSplit(in));
       case 3 ->
-          new RosterChange.Merge(
+          new ShardSetChange.Merge(
               in.varint(), in.varint(), in.varint(), in.bytes(), in.bytes(), in.bytes());
       case 4 -> decodeRelease(in);
-      case 5 -> new RosterChange.Adopt(in.varint(), in.varint(), in.varint());
-      case 6 -> new RosterChange.Drop(in.varint());
+      case 5 -> new ShardSetChange.Adopt(in.varint(), in.varint(), in.varint());
+      case 6 -> new ShardSetChange.Drop(in.varint());
       default -> throw in.corrupt("unknown kind of change " + kind);
     };
   }
@@ -62,20 +62,20 @@ final class ChangeCodec {
     return new Split(newShardId, keys.start(), keys.end());
   }
 
-  private static RosterChange decodeFound(ByteReader in) {
+  private static ShardSetChange decodeFound(ByteReader in) {
     List<Long> shardIds = new ArrayList<>();
     for (int left = in.count(1); left > 0; left--) {
       shardIds.add(in.varint());
     }
-    return new RosterChange.Found(shardIds);
+    return new ShardSetChange.Found(shardIds);
   }
 
-  private static RosterChange decodeRelease(ByteReader in) {
+  private static ShardSetChange decodeRelease(ByteReader in) {
     long shardId = in.varint();
     long handoverId = in.varint();
     if (handoverId == 0) {
       throw in.corrupt("handover 0");
     }
-    return new RosterChange.Release(shardId, handoverId);
+    return new ShardSetChange.Release(shardId, handoverId);
   }
 }

@@ -151,7 +151,7 @@ public record Command(
 
   /** Whether it begins a TTL, which must count from the present and not from the last entry. */
   public boolean needsTime() {
-    return !updates.isEmpty() && updates.stream().anyMatch(update -> update.lifetimeMillis() > 0);
+    return !updates.isEmpty() && updates.stream().anyMatch(update -> update.ttlMillis() > 0);
   }
 
   /** Whether its outcome may depend on which keys have expired. */

@@ -42,7 +42,7 @@ public sealed interface CommandResult {
    * A transaction is committed, and its versions are still in the commit markers of its attempt.
    * {@link TransactionStep.Settle} replaces this outcome by {@link Written}.
    */
-  record Unsettled(Attempt attempt, List<Long> counters) implements CommandResult {
+  record Unsettled(TransactionAttempt attempt, List<Long> counters) implements CommandResult {
     public Unsettled {
       counters = List.copyOf(counters);
     }
@@ -137,7 +137,7 @@ public sealed interface CommandResult {
    * A part was not prepared, because the shard holds as many as it can. The caller of the proposing
    * replica sees it as an overload.
    */
-  record Crowded() implements CommandResult {}
+  record TooManyIntents() implements CommandResult {}
 
   /**
    * The shard has taken a commit, abort, settle or forget.

@@ -96,8 +96,8 @@ public sealed interface Condition {
       }
     }
 
-    public Stretch interval() {
-      return new Stretch(key, end);
+    public KeyInterval interval() {
+      return new KeyInterval(key, end);
     }
 
     /** This condition, once it is known to hold at a later sequence. */

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *           | 2:u8 key            (present)
  *           | 3:u8 key version:varint (version equals)
  *           | 4:u8 key value      (value equals)
- *           | 5:u8 interval sequence:varint (none newer; {@link Stretch})
+ *           | 5:u8 interval sequence:varint (none newer; {@link KeyInterval})
  * extended  = flags:u8 (8, bit 0: session, bit 4: stamp, bit 5: step, bit 6: origins,
  *             bit 7: reports touches)
  *             the rest of a command  [stamp [origins]]  watch-millis:varint  count:varint  update*  [step]
@@ -121,7 +121,7 @@ public final class EntryCodec {
           range ->
               out.u8(5)
                   .bytes(range.key())
-                  .bytes(Stretch.storedEnd(range.end()))
+                  .bytes(KeyInterval.storedEnd(range.end()))
                   .varint(range.sequence()));
     }
     out.varint(command.mutations().count());
@@ -160,7 +160,7 @@ public final class EntryCodec {
     int shardBytes = 0;
     int version = VERSION;
     for (int i = 0; i < encoded.size(); i++) {
-      ShardCommand each = entry.commands().get(i);
+      RoutedCommand each = entry.commands().get(i);
       size = Math.addExact(size, encoded.get(i).length);
       shardBytes += varintSize(each.shardId());
       if (each.command().needsOneKeySpace()) {
@@ -247,12 +247,12 @@ public final class EntryCodec {
     return entry;
   }
 
-  private static List<ShardCommand> decodeCommands(ByteReader in, int version, long group) {
+  private static List<RoutedCommand> decodeCommands(ByteReader in, int version, long group) {
     int count = in.count(SMALLEST_COMMAND_BYTES);
-    List<ShardCommand> commands = new ArrayList<>(count);
+    List<RoutedCommand> commands = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       long shardId = version >= SHARDS_VERSION ? in.varint() : group;
-      commands.add(new ShardCommand(shardId, decodeCommand(in, version)));
+      commands.add(new RoutedCommand(shardId, decodeCommand(in, version)));
     }
     return commands;
   }
@@ -324,7 +324,7 @@ public final class EntryCodec {
   private static Condition decodeCondition(ByteReader in) {
     int kind = in.u8();
     if (kind == 5) {
-      Stretch range = Stretch.decode(in);
+      KeyInterval range = KeyInterval.decode(in);
       return new Condition.NoneNewer(range.start(), range.end(), in.varint());
     }
     Slice key = in.bytes();
@@ -361,7 +361,7 @@ public final class EntryCodec {
               equals -> (long) varintSize(equals.version()),
               equals -> UpdateCodec.bytes(equals.value()),
               range ->
-                  UpdateCodec.bytes(Stretch.storedEnd(range.end())) + varintSize(range.sequence()));
+                  UpdateCodec.bytes(KeyInterval.storedEnd(range.end())) + varintSize(range.sequence()));
     }
     bytes += varintSize(command.mutations().count());
     for (Mutation mutation : command.mutations().mutations()) {

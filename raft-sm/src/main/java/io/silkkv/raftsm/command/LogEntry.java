@@ -16,7 +16,7 @@ public sealed interface LogEntry {
   }
 
   /** Commands of any shards of the group, in the order in which they are applied. */
-  record Commands(long leaderMillis, long sessionBytes, List<ShardCommand> commands)
+  record Commands(long leaderMillis, long sessionBytes, List<RoutedCommand> commands)
       implements LogEntry {}
 
   /** The split of a solo group's shard. The new shard gets a solo group of its own. */
@@ -27,7 +27,7 @@ public sealed interface LogEntry {
    *
    * @param mapVersion of the shard map that the proposer acted on
    */
-  record Change(long leaderMillis, long sessionBytes, long mapVersion, RosterChange change)
+  record Change(long leaderMillis, long sessionBytes, long mapVersion, ShardSetChange change)
       implements LogEntry {}
 
   /**

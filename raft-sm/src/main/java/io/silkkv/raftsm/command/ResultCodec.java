@@ -145,7 +145,7 @@ public final class ResultCodec {
     };
   }
 
-  private static Attempt readAttempt(ByteReader in) {
+  private static TransactionAttempt readAttempt(ByteReader in) {
     try {
       return StepCodec.readAttempt(in);
     } catch (IllegalArgumentException e) {

@@ -70,7 +70,7 @@ public final class StepCodec {
         ResultCodec.writeOutcome(outcome, out);
       }
     } else {
-      List<Attempt> attempts = ((Forget) step).attempts();
+      List<TransactionAttempt> attempts = ((Forget) step).attempts();
       out.u8(6).varint(attempts.size());
       attempts.forEach(attempt -> write(attempt, out));
       out.bytes(step.key());
@@ -169,59 +169,59 @@ public final class StepCodec {
   }
 
   @CanIgnoreReturnValue
-  public static ByteWriter write(Attempt attempt, ByteWriter out) {
+  public static ByteWriter write(TransactionAttempt attempt, ByteWriter out) {
     return out.u64(attempt.coordinator()).varint(attempt.number()).u64(attempt.nonce());
   }
 
-  public static Attempt readAttempt(ByteReader in) {
-    return new Attempt(in.u64(), in.varint(), in.u64());
+  public static TransactionAttempt readAttempt(ByteReader in) {
+    return new TransactionAttempt(in.u64(), in.varint(), in.u64());
   }
 
-  public static void writeSpans(List<Span> spans, ByteWriter out) {
+  public static void writeSpans(List<PartSpan> spans, ByteWriter out) {
     out.varint(spans.size());
     spans.forEach(span -> writeSpan(span, out));
   }
 
-  private static void writeSpan(Span span, ByteWriter out) {
+  private static void writeSpan(PartSpan span, ByteWriter out) {
     out.bytes(span.first()).bytes(span.first().equals(span.last()) ? Slice.EMPTY : span.last());
   }
 
-  public static List<Span> readSpans(ByteReader in) {
+  public static List<PartSpan> readSpans(ByteReader in) {
     return in.list(2 * SMALLEST_KEY_BYTES, StepCodec::readSpan);
   }
 
-  private static Span readSpan(ByteReader in) {
+  private static PartSpan readSpan(ByteReader in) {
     Slice first = in.bytes();
     Slice last = in.bytes();
-    return new Span(first, last.isEmpty() ? first : last);
+    return new PartSpan(first, last.isEmpty() ? first : last);
   }
 
   /** Whether {@link #writeSpans} and a bit for each part can describe an attempt. */
-  public static boolean fitsMask(List<Span> spans, int partCount) {
+  public static boolean fitsMask(List<PartSpan> spans, int partCount) {
     return spans.size() == partCount
         && partCount <= Long.SIZE
-        && spans.stream().noneMatch(Span::endsBefore);
+        && spans.stream().noneMatch(PartSpan::endsBefore);
   }
 
-  public static void writeBounds(List<Span> spans, ByteWriter out) {
+  public static void writeBounds(List<PartSpan> spans, ByteWriter out) {
     out.varint(spans.size());
     spans.forEach(span -> writeBound(span, out));
   }
 
-  public static void writeBound(Span span, ByteWriter out) {
+  public static void writeBound(PartSpan span, ByteWriter out) {
     if (span.endsBefore()) {
-      new Stretch(span.first(), span.last()).encode(out.u8(1));
+      new KeyInterval(span.first(), span.last()).encode(out.u8(1));
     } else {
       writeSpan(span, out.u8(0));
     }
   }
 
-  public static List<Span> readBounds(ByteReader in) {
+  public static List<PartSpan> readBounds(ByteReader in) {
     return in.list(2 * SMALLEST_KEY_BYTES, StepCodec::readBound);
   }
 
-  public static Span readBound(ByteReader in) {
-    return in.u8() == 0 ? readSpan(in) : new Span(in.bytes(), Stretch.readEnd(in), true);
+  public static PartSpan readBound(ByteReader in) {
+    return in.u8() == 0 ? readSpan(in) : new PartSpan(in.bytes(), KeyInterval.readEnd(in), true);
   }
 
   public static void writeKeys(List<Slice> keys, ByteWriter out) {

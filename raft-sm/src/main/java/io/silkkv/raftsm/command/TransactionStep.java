@@ -31,8 +31,8 @@ public sealed interface TransactionStep {
    *     wants no versions
    */
   record Prepare(
-      Attempt attempt,
-      List<Span> spans,
+      TransactionAttempt attempt,
+      List<PartSpan> spans,
       int part,
       long counters,
       List<Slice> reads,
@@ -68,7 +68,7 @@ public sealed interface TransactionStep {
 
     /** One that knows all parts and wants no versions. */
     public Prepare(
-        Attempt attempt, List<Span> spans, int part, long counters, List<Slice> reads, Mode mode) {
+        TransactionAttempt attempt, List<PartSpan> spans, int part, long counters, List<Slice> reads, Mode mode) {
       this(attempt, spans, part, counters, reads, mode, spans.size(), null);
     }
 
@@ -78,7 +78,7 @@ public sealed interface TransactionStep {
      * parts.
      */
     public Prepare rooted() {
-      List<Span> kept = part == 0 ? spans : List.of(spans.get(0), span());
+      List<PartSpan> kept = part == 0 ? spans : List.of(spans.get(0), span());
       return new Prepare(attempt, kept, part, counters, reads, mode, partCount, places);
     }
 
@@ -101,7 +101,7 @@ public sealed interface TransactionStep {
       return mode == Mode.DECIDING;
     }
 
-    public Span span() {
+    public PartSpan span() {
       return spans.get(knowsAllParts() ? part : 1);
     }
 
@@ -116,7 +116,7 @@ public sealed interface TransactionStep {
    *
    * @param key the first of the part
    */
-  record Inquire(Attempt attempt, int part, Slice key) implements TransactionStep {
+  record Inquire(TransactionAttempt attempt, int part, Slice key) implements TransactionStep {
     public Inquire {
       if (part < 0) {
         throw new IllegalArgumentException("there is no part " + part);
@@ -136,14 +136,14 @@ public sealed interface TransactionStep {
    * @param counters of all parts, for the session
    * @param awaited whether a client waits for the versions
    */
-  record Commit(Attempt attempt, Slice key, List<Long> counters, boolean awaited)
+  record Commit(TransactionAttempt attempt, Slice key, List<Long> counters, boolean awaited)
       implements TransactionStep {
     public Commit {
       counters = List.copyOf(counters);
     }
 
     /** One that no client waits for. */
-    public Commit(Attempt attempt, Slice key, List<Long> counters) {
+    public Commit(TransactionAttempt attempt, Slice key, List<Long> counters) {
       this(attempt, key, counters, false);
     }
 
@@ -167,7 +167,7 @@ public sealed interface TransactionStep {
    *     The result is then the outcome that stands, or {@code Locked} while another attempt of the
    *     same call holds the key
    */
-  record Abort(Attempt attempt, Slice key, @Nullable CommandResult outcome)
+  record Abort(TransactionAttempt attempt, Slice key, @Nullable CommandResult outcome)
       implements TransactionStep {
     public Abort {
       if (outcome != null
@@ -186,7 +186,7 @@ public sealed interface TransactionStep {
   record Settle(List<Call> calls) implements TransactionStep {
 
     /** One call, by the attempt that was committed and the key that {@code Ended} has named. */
-    public record Call(Attempt attempt, Slice home, Versions versions) {}
+    public record Call(TransactionAttempt attempt, Slice home, Versions versions) {}
 
     public Settle {
       calls = List.copyOf(calls);
@@ -207,7 +207,7 @@ public sealed interface TransactionStep {
   }
 
   /** Drops the commit markers of attempts whose commit every shard has applied. */
-  record Forget(List<Attempt> attempts, Slice key) implements TransactionStep {
+  record Forget(List<TransactionAttempt> attempts, Slice key) implements TransactionStep {
     public Forget {
       attempts = List.copyOf(attempts);
     }

@@ -11,7 +11,7 @@ public sealed interface Update {
   Slice key();
 
   /** The TTL that it gives; 0 for none. */
-  default long lifetimeMillis() {
+  default long ttlMillis() {
     return 0;
   }
 
@@ -24,9 +24,9 @@ public sealed interface Update {
   }
 
   /** Sets a key to a value for a time. */
-  record PutFor(Slice key, Slice value, long lifetimeMillis) implements Update {
+  record PutFor(Slice key, Slice value, long ttlMillis) implements Update {
     public PutFor {
-      checkTtl(lifetimeMillis, 1);
+      checkTtl(ttlMillis, 1);
     }
   }
 
@@ -34,20 +34,20 @@ public sealed interface Update {
   record Replace(Slice key, Slice value) implements Update {}
 
   /** Gives a key a new TTL; nothing when it is absent. */
-  record Touch(Slice key, long lifetimeMillis) implements Update {
+  record Touch(Slice key, long ttlMillis) implements Update {
     public Touch {
-      checkTtl(lifetimeMillis, 1);
+      checkTtl(ttlMillis, 1);
     }
   }
 
   /**
    * Adds to the decimal number in a key, which keeps its TTL. An absent key counts as 0.
    *
-   * @param lifetimeMillis of a key that this creates; 0 for none
+   * @param ttlMillis of a key that this creates; 0 for none
    */
-  record Increment(Slice key, long delta, long lifetimeMillis) implements Update {
+  record Increment(Slice key, long delta, long ttlMillis) implements Update {
     public Increment {
-      checkTtl(lifetimeMillis, 0);
+      checkTtl(ttlMillis, 0);
     }
   }
 

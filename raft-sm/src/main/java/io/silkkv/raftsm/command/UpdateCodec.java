@@ -48,13 +48,13 @@ final class UpdateCodec {
       if (update instanceof Update.Plain plain) {
         encode(plain.mutation(), out);
       } else if (update instanceof Update.PutFor put) {
-        out.u8(4).bytes(put.key()).bytes(put.value()).varint(put.lifetimeMillis());
+        out.u8(4).bytes(put.key()).bytes(put.value()).varint(put.ttlMillis());
       } else if (update instanceof Update.Replace put) {
         out.u8(8).bytes(put.key()).bytes(put.value());
       } else if (update instanceof Update.Touch touch) {
-        out.u8(5).bytes(touch.key()).varint(touch.lifetimeMillis());
+        out.u8(5).bytes(touch.key()).varint(touch.ttlMillis());
       } else if (update instanceof Update.Increment add) {
-        out.u8(6).bytes(add.key()).u64(add.delta()).varint(add.lifetimeMillis());
+        out.u8(6).bytes(add.key()).u64(add.delta()).varint(add.ttlMillis());
       } else if (update instanceof Update.Expire expire && expire.expiresAt() != 0) {
         out.u8(9).bytes(expire.key()).varint(expire.expiresAt()).varint(expire.sequence());
       } else {
@@ -117,7 +117,7 @@ final class UpdateCodec {
                 + varintSize(expire.sequence());
       } else {
         bytes += 1 + bytes(update.key());
-        bytes += update instanceof Update.Expire ? 0 : varintSize(update.lifetimeMillis());
+        bytes += update instanceof Update.Expire ? 0 : varintSize(update.ttlMillis());
         bytes += update instanceof Update.PutFor put ? bytes(put.value()) : 0;
         bytes += update instanceof Update.Increment ? Long.BYTES : 0;
       }

@@ -1,9 +1,9 @@
 package io.silkkv.raftsm.consensus;
 
-import io.silkkv.raftsm.GroupSpec;
-import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.host.GroupEnvironment;
+import io.silkkv.raftsm.member.GroupSpec;
+import io.silkkv.raftsm.member.PeerSpec;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
 import java.util.List;

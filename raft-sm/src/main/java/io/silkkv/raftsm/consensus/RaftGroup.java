@@ -1,9 +1,9 @@
 package io.silkkv.raftsm.consensus;
 
-import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.propose.ProposalSink;
+import io.silkkv.raftsm.status.ReplicaState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

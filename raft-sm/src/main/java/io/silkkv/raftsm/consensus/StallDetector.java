@@ -98,10 +98,10 @@ public final class StallDetector {
   private final long failoverTicks;
 
   // Confined to the thread that ticks.
-  private final Pauses own;
-  private final Pauses replication;
-  private final Pauses commits = new Pauses(0);
-  private final Map<String, Pauses> followers = new HashMap<>();
+  private final IndexPauses own;
+  private final IndexPauses replication;
+  private final IndexPauses commits = new IndexPauses(0);
+  private final Map<String, IndexPauses> followers = new HashMap<>();
   private @Nullable SuccessorSearch search;
   private long abdicatedTerm = -1;
   private long ticks;
@@ -127,8 +127,8 @@ public final class StallDetector {
     this.limitTicks = Math.max(MIN_TICKS, electionTimeout.dividedBy(TICK) * 7 / 10);
     this.failoverTicks = 3 * Math.max(10, electionTimeout.dividedBy(TICK));
     // A longer pause was a real stall, and must not delay the answer to the next one.
-    this.own = new Pauses(4 * limitTicks);
-    this.replication = new Pauses(4 * limitTicks);
+    this.own = new IndexPauses(4 * limitTicks);
+    this.replication = new IndexPauses(4 * limitTicks);
   }
 
   /** From an abdication because of the disk until the next sync. */
@@ -177,7 +177,7 @@ public final class StallDetector {
     if (++ticks % MEMORY_TICKS == 0) {
       own.age();
       replication.age();
-      followers.values().forEach(Pauses::age);
+      followers.values().forEach(IndexPauses::age);
     }
     long term = view.term();
     long synced = log.syncedIndex();
@@ -196,7 +196,7 @@ public final class StallDetector {
       judgeDisk(term, synced);
     } else {
       own.observe(synced, false);
-      followers.values().forEach(Pauses::interrupt);
+      followers.values().forEach(IndexPauses::interrupt);
     }
     if (leads && term != abdicatedTerm) {
       boolean onlyOwnSyncIsMissing = synced <= committed && isReplicated(committed + 1);
@@ -286,7 +286,7 @@ public final class StallDetector {
     for (String voter : voters) {
       if (!voter.equals(view.self())) {
         long match = log.matchIndex(voter);
-        Pauses pauses = followers.computeIfAbsent(voter, id -> new Pauses(Long.MAX_VALUE));
+        IndexPauses pauses = followers.computeIfAbsent(voter, id -> new IndexPauses(Long.MAX_VALUE));
         pauses.observe(match, match < sent && log.answers(voter));
         common =
             match > own.index()

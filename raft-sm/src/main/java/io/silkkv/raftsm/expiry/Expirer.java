@@ -58,9 +58,9 @@ public final class Expirer {
     boolean hasIntents();
 
     /** Shows a sweep each batch from now on, until the engine is replaced; null for none. */
-    void sweepBy(@Nullable Sweep sweep);
+    void sweepBy(@Nullable ExpirySweep sweep);
 
-    boolean isSweptBy(Sweep sweep);
+    boolean isSweptBy(ExpirySweep sweep);
 
     boolean isDamaged();
 
@@ -72,7 +72,7 @@ public final class Expirer {
 
   private final FairShare memory = new FairShare(MEMORY_BYTES);
 
-  private final Sweep.Shared shared;
+  private final ExpirySweep.Shared shared;
   private final SweepQueue queue;
   private final Platform platform;
   private final LongAdder expiredKeys;
@@ -88,7 +88,7 @@ public final class Expirer {
 
   public Expirer(Executor threads, LongAdder expiredKeys, Platform platform) {
     this.expiredKeys = expiredKeys;
-    this.shared = new Sweep.Shared(memory, new ExpiryDebt(), platform.nanoTime());
+    this.shared = new ExpirySweep.Shared(memory, new ExpiryDebt(), platform.nanoTime());
     this.queue = new SweepQueue(threads);
     this.platform = platform;
   }
@@ -119,7 +119,7 @@ public final class Expirer {
     private final Shard shard;
 
     private final RunningClock clock;
-    private final Sweep sweep;
+    private final ExpirySweep sweep;
 
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
@@ -130,7 +130,7 @@ public final class Expirer {
       this.shard = shard;
 
       this.clock = shard.clock();
-      this.sweep = new Sweep(shard.engine(), shared);
+      this.sweep = new ExpirySweep(shard.engine(), shared);
       shard.sweepBy(sweep);
     }
 

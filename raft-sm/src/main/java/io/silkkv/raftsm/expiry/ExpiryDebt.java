@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * Keeps the writers of a node from outrunning its sweeps. While a shard's sweep is {@linkplain
- * Sweep#isLate late}, each new key with a TTL adds to the debt, and every four keys that the sweep
+ * ExpirySweep#isLate late}, each new key with a TTL adds to the debt, and every four keys that the sweep
  * gets through pay for three. Beyond a limit, late shards take such keys only as fast as they are
  * paid for. So a backlog shrinks however slow the disk or the log is, and writers that are slower
  * than the sweeps notice nothing.
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 public final class ExpiryDebt {
   /** Enough for a burst, and for the writes that arrive during a few steps. */
-  static final long LIMIT_KEYS = 16L * Sweep.LATE_STEP_KEYS;
+  static final long LIMIT_KEYS = 16L * ExpirySweep.LATE_STEP_KEYS;
 
   private final AtomicLong keys = new AtomicLong();
 
@@ -63,7 +63,7 @@ public final class ExpiryDebt {
             .map(Condition::key)
             .collect(Collectors.toSet());
     return command.updates().stream()
-        .filter(update -> update.lifetimeMillis() > 0 && !(update instanceof Update.Touch))
+        .filter(update -> update.ttlMillis() > 0 && !(update instanceof Update.Touch))
         .filter(update -> !existing.contains(update.key()))
         .count();
   }

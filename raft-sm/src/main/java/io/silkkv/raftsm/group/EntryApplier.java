@@ -6,9 +6,9 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.RosterChange;
-import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.RoutedCommand;
 import io.silkkv.raftsm.command.ShardEntry;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.shard.NewShards;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -33,7 +33,7 @@ final class EntryApplier {
   private static final CommandResult MOVED = new CommandResult.Moved();
   private static final CommandResult DONE = new CommandResult.Applied(0);
 
-  private final ShardSet roster;
+  private final ShardSet shardSet;
   private final ShardStores.Claims stores;
   private final Map<Long, ReplicaStore> earlyChildren;
   private final Owner owner;
@@ -60,11 +60,11 @@ final class EntryApplier {
    * @param earlyChildren by the id of the parent, whose steps they are offered until its next split
    */
   EntryApplier(
-      ShardSet roster,
+      ShardSet shardSet,
       ShardStores.Claims stores,
       Map<Long, ReplicaStore> earlyChildren,
       Owner owner) {
-    this.roster = roster;
+    this.shardSet = shardSet;
     this.stores = stores;
     this.earlyChildren = earlyChildren;
     this.owner = owner;
@@ -83,38 +83,38 @@ final class EntryApplier {
     if (entry instanceof LogEntry.Commands commands) {
       results = commands(commands, at, loggedBytes);
     } else if (entry instanceof LogEntry.SoloSplit split) {
-      results = Collections.singletonList(roster.founded() ? MOVED : soloSplit(split, at));
+      results = Collections.singletonList(shardSet.founded() ? MOVED : soloSplit(split, at));
     } else if (entry instanceof LogEntry.Ingestion ingestion) {
       results = Collections.singletonList(ingest(ingestion, at));
     } else if (entry instanceof LogEntry.Change change) {
-      boolean accepted = roster.accepts(change.mapVersion(), change.change());
+      boolean accepted = shardSet.accepts(change.mapVersion(), change.change());
       if (accepted) {
         change(change, at);
-        roster.changed(change.mapVersion(), at.index());
+        shardSet.changed(change.mapVersion(), at.index());
       }
       results = Collections.singletonList(accepted ? DONE : MOVED);
     }
-    if (!roster.founded() && listed(roster.group()).last().index() < at.index()) {
-      skip(listed(roster.group()), at);
+    if (!shardSet.founded() && listed(shardSet.group()).last().index() < at.index()) {
+      skip(listed(shardSet.group()), at);
     }
-    roster.passed(at);
+    shardSet.passed(at);
     return results;
   }
 
   private List<@Nullable CommandResult> commands(
       LogEntry.Commands entry, Position at, long loggedBytes) {
     Map<Long, List<Command>> parts = new HashMap<>();
-    if (!roster.founded()) {
+    if (!shardSet.founded()) {
       // Also an empty entry moves the sessions' clock, which the replay of an old log relies on.
-      parts.put(roster.group(), new ArrayList<>());
+      parts.put(shardSet.group(), new ArrayList<>());
     }
-    for (ShardCommand each : entry.commands()) {
+    for (RoutedCommand each : entry.commands()) {
       parts.computeIfAbsent(each.shardId(), id -> new ArrayList<>()).add(each.command());
     }
     Map<Long, Iterator<CommandResult>> outcomes = new HashMap<>();
     parts.forEach(
         (shardId, commands) -> {
-          ShardSetEntry listed = roster.served(shardId);
+          ShardSetEntry listed = shardSet.served(shardId);
           List<CommandResult> outcome;
           if (listed == null) {
             outcome = Collections.nCopies(commands.size(), MOVED);
@@ -132,7 +132,7 @@ final class EntryApplier {
           }
         });
     List<@Nullable CommandResult> results = new ArrayList<>(entry.commands().size());
-    for (ShardCommand each : entry.commands()) {
+    for (RoutedCommand each : entry.commands()) {
       Iterator<CommandResult> outcome = outcomes.get(each.shardId());
       results.add(outcome == null ? null : outcome.next());
     }
@@ -149,7 +149,7 @@ final class EntryApplier {
 
   /** No result for a shard that has left: only its next owner knows whether this is a repeat. */
   private @Nullable CommandResult ingest(LogEntry.Ingestion entry, Position at) {
-    ShardSetEntry listed = roster.served(entry.shardId());
+    ShardSetEntry listed = shardSet.served(entry.shardId());
     if (listed == null) {
       return null;
     }
@@ -164,7 +164,7 @@ final class EntryApplier {
 
   private @Nullable CommandResult soloSplit(LogEntry.SoloSplit entry, Position at)
       throws IOException {
-    ShardSetEntry listed = listed(roster.group());
+    ShardSetEntry listed = listed(shardSet.group());
     Split split = entry.split();
     ReplicaStore parent = stores.get(listed.shardId());
     boolean first = parent.holds(split.at());
@@ -183,14 +183,14 @@ final class EntryApplier {
   }
 
   private void change(LogEntry.Change entry, Position at) throws IOException {
-    RosterChange change = entry.change();
-    if (change instanceof RosterChange.Found found) {
+    ShardSetChange change = entry.change();
+    if (change instanceof ShardSetChange.Found found) {
       found(found.shardIds(), at);
-    } else if (change instanceof RosterChange.Divide divide) {
+    } else if (change instanceof ShardSetChange.SplitShard divide) {
       divide(entry, listed(divide.shardId()), divide.split(), at);
-    } else if (change instanceof RosterChange.Merge merge) {
+    } else if (change instanceof ShardSetChange.Merge merge) {
       merge(merge, at);
-    } else if (change instanceof RosterChange.Release release) {
+    } else if (change instanceof ShardSetChange.Release release) {
       ShardSetEntry listed = listed(release.shardId());
       skip(
           new ShardSetEntry(
@@ -200,7 +200,7 @@ final class EntryApplier {
               listed.last(),
               release.handoverId()),
           at);
-    } else if (change instanceof RosterChange.Adopt adopt) {
+    } else if (change instanceof ShardSetChange.Adopt adopt) {
       Position released = new Position(adopt.term(), adopt.index());
       skip(
           new ShardSetEntry(
@@ -209,7 +209,7 @@ final class EntryApplier {
       // Not at the release: calls wait from there to here, and the logs need the disk.
       stores.get(adopt.shardId()).flushes().flushSoon();
     } else {
-      drop(listed(((RosterChange.Drop) change).shardId()), at);
+      drop(listed(((ShardSetChange.Drop) change).shardId()), at);
     }
   }
 
@@ -220,22 +220,22 @@ final class EntryApplier {
       // A store reports its own failures.
       owner.keepLog(at.index(), store.flushes().flush());
     }
-    roster.remove(listed.shardId());
+    shardSet.remove(listed.shardId());
   }
 
   private void found(List<Long> shardIds, Position at) {
-    ShardSetEntry founder = listed(roster.group());
+    ShardSetEntry founder = listed(shardSet.group());
     ReplicaStore store = stores.get(founder.shardId());
     store.steps().share(founder.step(at));
     store.flushes().flushSoon();
     passed(founder, at);
     if (!shardIds.contains(founder.shardId())) {
-      roster.remove(founder.shardId());
+      shardSet.remove(founder.shardId());
     }
     for (long shardId : shardIds) {
       if (shardId != founder.shardId()) {
         stores.get(shardId).open(true);
-        roster.put(ShardSetEntry.of(shardId, Position.NONE));
+        shardSet.put(ShardSetEntry.of(shardId, Position.NONE));
       }
     }
   }
@@ -264,7 +264,7 @@ final class EntryApplier {
     }
   }
 
-  private void merge(RosterChange.Merge merge, Position at) throws IOException {
+  private void merge(ShardSetChange.Merge merge, Position at) throws IOException {
     ReplicaStore child = stores.get(merge.newShardId());
     NewShards.Parent left = parent(merge.left(), merge.start(), merge.at());
     NewShards.Parent right = parent(merge.right(), merge.at(), merge.end());
@@ -274,9 +274,9 @@ final class EntryApplier {
         && !stores.newShards().merge(left, right, child, at.term(), at.index())) {
       owner.lacksSpace(merge.newShardId());
     }
-    roster.remove(merge.left());
-    roster.remove(merge.right());
-    roster.put(new ShardSetEntry(merge.newShardId(), Position.ZERO, at.index(), at, 0));
+    shardSet.remove(merge.left());
+    shardSet.remove(merge.right());
+    shardSet.put(new ShardSetEntry(merge.newShardId(), Position.ZERO, at.index(), at, 0));
     if (!owner.hasTime() && !child.reaches(at.index())) {
       owner.missed(merge.newShardId(), -1);
     }
@@ -308,10 +308,10 @@ final class EntryApplier {
     if (!stores.get(listed.shardId()).reaches(next.last().index())) {
       owner.missed(listed.shardId(), listed.last().index());
     }
-    roster.put(next);
+    shardSet.put(next);
   }
 
   private ShardSetEntry listed(long shardId) {
-    return Objects.requireNonNull(roster.entry(shardId));
+    return Objects.requireNonNull(shardSet.entry(shardId));
   }
 }

@@ -45,7 +45,7 @@ final class EntryReads {
   }
 
   /** Never waits. */
-  void begin(ReadAhead.Readers readers) {
+  void begin(ApplyReadAhead.Readers readers) {
     try {
       for (int i = Math.min(size(), readers.threads()); i > 0; i--) {
         readers.pool().execute(this::work);

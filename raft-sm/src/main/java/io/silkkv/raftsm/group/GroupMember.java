@@ -1,7 +1,7 @@
 package io.silkkv.raftsm.group;
 
-import io.silkkv.raftsm.GroupMembers;
-import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.member.GroupMembers;
+import io.silkkv.raftsm.member.PeerSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.silkkv.raftsm.group;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;
@@ -42,10 +42,10 @@ public final class GroupState implements AutoCloseable {
   private final GroupListener listener;
   private final Snapshots snapshots;
   private final Replays replays;
-  private final ReadAhead readAhead;
+  private final ApplyReadAhead readAhead;
   private final Executor readers;
-  private final Chore replaying;
-  private final Chore snapshotting;
+  private final SingleFlightTask replaying;
+  private final SingleFlightTask snapshotting;
   private final AtomicLong installs = new AtomicLong();
   private final Object lock = new Object();
 
@@ -72,7 +72,7 @@ public final class GroupState implements AutoCloseable {
   private @Nullable ShardSet offered;
 
   // Written under the lock, read without it.
-  private volatile ShardSet roster;
+  private volatile ShardSet shardSet;
   private volatile boolean closed;
 
   /**
@@ -96,7 +96,7 @@ public final class GroupState implements AutoCloseable {
       LongSupplier unflushedEntries,
       Executor replays,
       Executor snapshots,
-      ReadAhead.Readers readers,
+      ApplyReadAhead.Readers readers,
       LongSupplier nanoTime) {}
 
   /**
@@ -107,21 +107,21 @@ public final class GroupState implements AutoCloseable {
     this.stores = start.stores();
     this.log = log;
     this.listener = listener;
-    this.roster = start.roster();
+    this.shardSet = start.shardSet();
     this.passed = passed;
     this.snapshots = new Snapshots(start, stores, setup);
     this.replays =
         new Replays(stores, earlyChildren, snapshots, log, this::settledIndex, listener, setup);
     this.readers = setup.readers().pool();
-    this.readAhead = new ReadAhead(stores, log, setup.readers());
-    this.applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
-    this.replaying = new Chore(setup.replays());
-    this.snapshotting = new Chore(setup.snapshots());
+    this.readAhead = new ApplyReadAhead(stores, log, setup.readers());
+    this.applier = replays.applier(shardSet, () -> snapshots.newest().shardSet(), false);
+    this.replaying = new SingleFlightTask(setup.replays());
+    this.snapshotting = new SingleFlightTask(setup.snapshots());
   }
 
   /** A shard that was never written to needs no files from anybody. */
-  static void openStores(ShardSet roster, ShardStores.Claims stores) {
-    for (ShardSetEntry listed : roster.entries()) {
+  static void openStores(ShardSet shardSet, ShardStores.Claims stores) {
+    for (ShardSetEntry listed : shardSet.entries()) {
       ReplicaStore store = stores.get(listed.shardId());
       store.open(listed.last().index() < 0);
       // A release that knows no early markers may have applied the split.
@@ -132,14 +132,14 @@ public final class GroupState implements AutoCloseable {
   }
 
   /**
-   * Caches what an entry will look up; see {@link ReadAhead}. For the one thread that applies,
+   * Caches what an entry will look up; see {@link ApplyReadAhead}. For the one thread that applies,
    * right before {@link #apply}.
    *
    * @param committed the index of the last committed entry
    */
   public void readAhead(LogEntry entry, long index, LongSupplier committed) {
-    if (!closed && index == roster.index() + 1) {
-      readAhead.before(entry, index, roster, committed);
+    if (!closed && index == shardSet.index() + 1) {
+      readAhead.before(entry, index, shardSet, committed);
     }
   }
 
@@ -155,15 +155,15 @@ public final class GroupState implements AutoCloseable {
     List<@Nullable CommandResult> results = Collections.emptyList();
     boolean changed = false;
     synchronized (lock) {
-      if (!closed && at.index() == roster.index() + 1) {
+      if (!closed && at.index() == shardSet.index() + 1) {
         if (entry instanceof LogEntry.Change) {
           snapshots.store();
           // A replay for this change begins right before it.
-          snapshots.addCandidate(roster);
+          snapshots.addCandidate(shardSet);
         }
         results = applier.apply(entry, at, replayed ? 0 : bytes);
-        snapshots.applied(roster, bytes);
-        changed = roster.changedAt() == at.index();
+        snapshots.applied(shardSet, bytes);
+        changed = shardSet.changedAt() == at.index();
         if (changed) {
           noteWhoLeft();
         }
@@ -178,14 +178,14 @@ public final class GroupState implements AutoCloseable {
   }
 
   /** As of now; it changes while it is read. */
-  public ShardSet roster() {
-    return roster;
+  public ShardSet shardSet() {
+    return shardSet;
   }
 
   /** As of now, between two entries. */
   public ShardSet copy() {
     synchronized (lock) {
-      return roster.copy();
+      return shardSet.copy();
     }
   }
 
@@ -204,22 +204,22 @@ public final class GroupState implements AutoCloseable {
 
   /** Entries that were applied since the snapshot. */
   public long unflushedEntries() {
-    return Math.max(0, roster.index() - snapshots.durable().index());
+    return Math.max(0, shardSet.index() - snapshots.durable().index());
   }
 
   /** Whether all data up to the applied index is here, and no damage is known. */
   public boolean isIntact() {
-    return roster.index() >= 0 && isCurrent() && unsound().isEmpty();
+    return shardSet.index() >= 0 && isCurrent() && unhealthy().isEmpty();
   }
 
   /** Whether the shard set has seen all entries that Raft has passed. */
   public boolean isCurrent() {
-    return passed <= roster.index();
+    return passed <= shardSet.index();
   }
 
   /** Whether the group serves a shard, and its store has all that is applied. */
   public boolean serves(long shardId) {
-    ShardSetEntry listed = isCurrent() ? roster.served(shardId) : null;
+    ShardSetEntry listed = isCurrent() ? shardSet.served(shardId) : null;
     return listed != null && isUpToDate(listed);
   }
 
@@ -230,9 +230,9 @@ public final class GroupState implements AutoCloseable {
   }
 
   /** The stores that are damaged or behind. */
-  public List<ReplicaStore> unsound() {
+  public List<ReplicaStore> unhealthy() {
     List<ReplicaStore> found = new ArrayList<>();
-    for (ShardSetEntry listed : roster.entries()) {
+    for (ShardSetEntry listed : shardSet.entries()) {
       ReplicaStore store = stores.find(listed.shardId());
       if (store != null
           && (store.health().damage() != null || !store.reaches(listed.last().index()))) {
@@ -260,9 +260,9 @@ public final class GroupState implements AutoCloseable {
    */
   public @Nullable ShardSet offer(long minIndex) {
     synchronized (lock) {
-      long min = Math.max(minIndex, Math.max(roster.changedAt(), snapshots.durable().index()));
+      long min = Math.max(minIndex, Math.max(shardSet.changedAt(), snapshots.durable().index()));
       if (offered == null || offered.index() < min) {
-        offered = roster.copy();
+        offered = shardSet.copy();
       }
       return isCurrent() && offered.index() >= minIndex ? offered : null;
     }
@@ -277,18 +277,18 @@ public final class GroupState implements AutoCloseable {
       openStores(received, stores);
       snapshots.install(received);
       synchronized (lock) {
-        if (received.index() > roster.index()) {
+        if (received.index() > shardSet.index()) {
           installs.incrementAndGet();
           earlyChildren.clear();
-          roster = received.copy();
-          applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
+          shardSet = received.copy();
+          applier = replays.applier(shardSet, () -> snapshots.newest().shardSet(), false);
         }
         releaseWhoLeft();
       }
     }
     listener.changed("the shards of a checkpoint at index " + received.index() + " are installed");
     while (!closed && !isCurrentBetweenEntries()) {
-      long index = roster.index() + 1;
+      long index = shardSet.index() + 1;
       LogTail.Entry entry = log.entry(index);
       var unused = apply(entry.content(), new Position(entry.term(), index), 0, true);
     }
@@ -321,7 +321,7 @@ public final class GroupState implements AutoCloseable {
    * Offers an early child the steps of its parent: those since a shard set, and then each new one.
    * Does nothing unless the split is still to come.
    */
-  public void mirror(RosterChange.Divide divide, ReplicaStore child, ShardSet from) {
+  public void mirror(ShardSetChange.SplitShard divide, ReplicaStore child, ShardSet from) {
     long parent = divide.shardId();
     synchronized (lock) {
       if (closed || !serves(parent) || !stores.get(parent).holds(divide.split().at())) {
@@ -349,8 +349,8 @@ public final class GroupState implements AutoCloseable {
     if (ticksWithGaps > 0 && ticksWithGaps < GAP_TICKS) {
       return;
     }
-    if (snapshots.isFlushed(roster)
-        || snapshots.next(roster.index()) != null
+    if (snapshots.isFlushed(shardSet)
+        || snapshots.next(shardSet.index()) != null
         || !snapshots.overdue().isEmpty()) {
       snapshotting.begin(
           () -> {
@@ -369,11 +369,11 @@ public final class GroupState implements AutoCloseable {
         return;
       }
       synchronized (lock) {
-        if (snapshots.isFlushed(roster)) {
-          snapshots.addCandidate(roster);
+        if (snapshots.isFlushed(shardSet)) {
+          snapshots.addCandidate(shardSet);
         }
       }
-      Snapshots.Candidate next = snapshots.next(roster.index());
+      Snapshots.Candidate next = snapshots.next(shardSet.index());
       try {
         if (next != null) {
           snapshots.advance(next);
@@ -381,7 +381,7 @@ public final class GroupState implements AutoCloseable {
         storeFailed = false;
       } catch (IOException e) {
         if (!storeFailed) {
-          LOG.warn("group {}: its log stays until the shard set can be stored", roster.group(), e);
+          LOG.warn("group {}: its log stays until the shard set can be stored", shardSet.group(), e);
         }
         storeFailed = true;
       }
@@ -406,21 +406,21 @@ public final class GroupState implements AutoCloseable {
 
   private void replayFailed(Throwable failure) {
     if (!closed) {
-      listener.failed("group " + roster.group() + " cannot apply its log again", failure);
+      listener.failed("group " + shardSet.group() + " cannot apply its log again", failure);
     }
   }
 
   private long settledIndex() {
     synchronized (lock) {
-      return closed ? -1 : roster.index();
+      return closed ? -1 : shardSet.index();
     }
   }
 
   @GuardedBy("lock")
   private void noteWhoLeft() {
     for (ReplicaStore store : stores.all()) {
-      if (roster.entry(store.shardId()) == null) {
-        left.putIfAbsent(store.shardId(), roster.index());
+      if (shardSet.entry(store.shardId()) == null) {
+        left.putIfAbsent(store.shardId(), shardSet.index());
       } else {
         left.remove(store.shardId());
       }

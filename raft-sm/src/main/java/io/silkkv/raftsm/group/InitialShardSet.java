@@ -8,11 +8,11 @@ public final class InitialShardSet {
 
   /** A founded group whose shards are all flushed at one position. */
   public static ShardSet of(long group, long mapVersion, List<Long> shardIds, Position at) {
-    ShardSet roster = ShardSet.solo(group, at);
-    roster.remove(group);
+    ShardSet shardSet = ShardSet.solo(group, at);
+    shardSet.remove(group);
     shardIds.forEach(
-        shardId -> roster.put(new ShardSetEntry(shardId, Position.ZERO, at.index(), at, 0)));
-    roster.changed(mapVersion, at.index());
-    return roster;
+        shardId -> shardSet.put(new ShardSetEntry(shardId, Position.ZERO, at.index(), at, 0)));
+    shardSet.changed(mapVersion, at.index());
+    return shardSet;
   }
 }

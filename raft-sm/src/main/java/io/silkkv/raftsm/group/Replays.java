@@ -36,7 +36,7 @@ final class Replays {
   private final LogTail log;
   private final LongSupplier appliedIndex;
   private final GroupListener listener;
-  private final ReadAhead.Readers readers;
+  private final ApplyReadAhead.Readers readers;
   private final LongSupplier nanoTime;
 
   /** At most one for each store. */
@@ -76,9 +76,9 @@ final class Replays {
   }
 
   /** An applier whose misses are made up for, from a shard set that it has passed. */
-  EntryApplier applier(ShardSet roster, Supplier<ShardSet> passed, boolean hasTime) {
+  EntryApplier applier(ShardSet shardSet, Supplier<ShardSet> passed, boolean hasTime) {
     return new EntryApplier(
-        roster,
+        shardSet,
         stores,
         earlyChildren,
         new EntryApplier.Owner() {
@@ -173,17 +173,17 @@ final class Replays {
 
   @CanIgnoreReturnValue
   private long run(ShardSet from) throws IOException {
-    ShardSet roster = from.copy();
-    var readAhead = new ReadAhead(stores, log, readers);
+    ShardSet shardSet = from.copy();
+    var readAhead = new ApplyReadAhead(stores, log, readers);
     long entries = 0;
-    while (roster.index() < appliedIndex.getAsLong()) {
+    while (shardSet.index() < appliedIndex.getAsLong()) {
       ShardSet durable = snapshots.durable();
-      if (roster.index() < durable.index()) {
+      if (shardSet.index() < durable.index()) {
         // Nothing before a snapshot is missed, and its log may be gone.
-        roster = durable.copy();
+        shardSet = durable.copy();
         continue;
       }
-      long index = roster.index() + 1;
+      long index = shardSet.index() + 1;
       LogTail.Entry entry;
       try {
         entry = log.entry(index);
@@ -191,12 +191,12 @@ final class Replays {
         if (index <= snapshots.durable().index()) {
           continue;
         }
-        LOG.warn("group {}: entry {} cannot be read again", roster.group(), index, gone);
+        LOG.warn("group {}: entry {} cannot be read again", shardSet.group(), index, gone);
         break;
       }
-      readAhead.before(entry.content(), index, roster, appliedIndex);
+      readAhead.before(entry.content(), index, shardSet, appliedIndex);
       var unused =
-          applier(roster, () -> from, true)
+          applier(shardSet, () -> from, true)
               .apply(entry.content(), new Position(entry.term(), index), 0);
       entries++;
     }

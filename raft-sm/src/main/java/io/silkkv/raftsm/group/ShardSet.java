@@ -2,7 +2,7 @@ package io.silkkv.raftsm.group;
 
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
@@ -50,9 +50,9 @@ public final class ShardSet {
   }
 
   public static ShardSet solo(long group, Position position) {
-    ShardSet roster = new ShardSet(group, position, 0, -1);
-    roster.put(ShardSetEntry.of(group, position));
-    return roster;
+    ShardSet shardSet = new ShardSet(group, position, 0, -1);
+    shardSet.put(ShardSetEntry.of(group, position));
+    return shardSet;
   }
 
   public long group() {
@@ -95,23 +95,23 @@ public final class ShardSet {
    * Whether a change takes effect. A repeat does not fit the shard set entries. One that comes so
    * late that it fits them again was planned in an older map than the changes since.
    */
-  boolean accepts(long plannedIn, RosterChange change) {
+  boolean accepts(long plannedIn, ShardSetChange change) {
     if (plannedIn < Math.max(1, mapVersion)
-        || founded() == (change instanceof RosterChange.Found)) {
+        || founded() == (change instanceof ShardSetChange.Found)) {
       return false;
     }
-    if (change instanceof RosterChange.Divide divide) {
+    if (change instanceof ShardSetChange.SplitShard divide) {
       return served(divide.shardId()) != null && entry(divide.split().newShardId()) == null;
-    } else if (change instanceof RosterChange.Merge merge) {
+    } else if (change instanceof ShardSetChange.Merge merge) {
       return served(merge.left()) != null
           && served(merge.right()) != null
           && entry(merge.newShardId()) == null;
-    } else if (change instanceof RosterChange.Release release) {
+    } else if (change instanceof ShardSetChange.Release release) {
       return served(release.shardId()) != null;
-    } else if (change instanceof RosterChange.Adopt adopt) {
+    } else if (change instanceof ShardSetChange.Adopt adopt) {
       ShardSetEntry old = entry(adopt.shardId());
       return old == null || (old.released() && old.last().index() < adopt.index());
-    } else if (change instanceof RosterChange.Drop drop) {
+    } else if (change instanceof ShardSetChange.Drop drop) {
       return entry(drop.shardId()) != null && served(drop.shardId()) == null;
     }
     return true;
@@ -170,12 +170,12 @@ public final class ShardSet {
     if (in.varint() != group) {
       throw in.corrupt("it is not that of group " + group);
     }
-    ShardSet roster = new ShardSet(group, read(in), in.varint(), in.varint() - 1);
+    ShardSet shardSet = new ShardSet(group, read(in), in.varint(), in.varint() - 1);
     for (int left = in.count(SMALLEST_ENTRY_BYTES); left > 0; left--) {
-      roster.put(new ShardSetEntry(in.varint(), read(in), in.varint() - 1, read(in), in.varint()));
+      shardSet.put(new ShardSetEntry(in.varint(), read(in), in.varint() - 1, read(in), in.varint()));
     }
     in.end();
-    return roster;
+    return shardSet;
   }
 
   private static void write(Position position, ByteWriter out) {

@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.group;
 
-import io.silkkv.raftsm.shard.Step;
+import io.silkkv.raftsm.shard.ShardStep;
 
 /**
  * A shard in the shard set of a group.
@@ -23,8 +23,8 @@ public record ShardSetEntry(
   }
 
   /** The step that an entry is for this shard. */
-  Step step(Position entry) {
-    return new Step(last.index(), entry.term() + offset.term(), entry.index() + offset.index());
+  ShardStep step(Position entry) {
+    return new ShardStep(last.index(), entry.term() + offset.term(), entry.index() + offset.index());
   }
 
   /** After that step. */

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shard set that a restart begins with, in the file {@code roster} of several directories.
+ * The shard set that a restart begins with, in the file {@code shardSet} of several directories.
  * Without it a group's only replica could use none of its shards. Not thread-safe.
  */
 public record ShardSetFiles(FileSystem files, long group, List<Path> directories) {
@@ -59,8 +59,8 @@ public record ShardSetFiles(FileSystem files, long group, List<Path> directories
   }
 
   /** Durable when it returns. */
-  public void write(ShardSet roster) throws IOException {
-    byte[] bytes = roster.encode();
+  public void write(ShardSet shardSet) throws IOException {
+    byte[] bytes = shardSet.encode();
     for (Path directory : directories) {
       files.createDirectories(directory);
       new AtomicFile(files, directory.resolve(NAME), directory.resolve(NEXT)).write(bytes);

@@ -97,7 +97,7 @@ public final class Snapshots {
   private record Waiver(Set<Long> shards, LongSupplier upTo) {}
 
   /** A copy of the shard set that may become the snapshot, after so many bytes of log. */
-  record Candidate(ShardSet roster, long bytes, long nanos) {}
+  record Candidate(ShardSet shardSet, long bytes, long nanos) {}
 
   Snapshots(StartingShardSet start, ShardStores.Claims stores, GroupState.Setup setup) {
     this.stores = stores;
@@ -106,12 +106,12 @@ public final class Snapshots {
     this.limitBytes = setup.unflushedLogBytes();
     this.limitEntries = setup.unflushedEntries();
     this.nanoTime = setup.nanoTime();
-    this.durable = new Candidate(start.roster().copy(), 0, nanoTime.getAsLong());
+    this.durable = new Candidate(start.shardSet().copy(), 0, nanoTime.getAsLong());
   }
 
   /** The shard set that a restart begins with, or an earlier one. */
   public ShardSet durable() {
-    return durable.roster();
+    return durable.shardSet();
   }
 
   /** Bytes of log that were applied since the snapshot. */
@@ -141,9 +141,9 @@ public final class Snapshots {
       change =
           change == null || now.nanos() - change.nanos() >= SETTLE_NANOS
               ? now
-              : new Candidate(now.roster(), bytes, change.nanos());
+              : new Candidate(now.shardSet(), bytes, change.nanos());
     } else if (bytes - last.bytes() >= limitBytes / CANDIDATES_PER_LIMIT
-        || live.index() - last.roster().index() > limitEntries.getAsLong() / CANDIDATES_PER_LIMIT
+        || live.index() - last.shardSet().index() > limitEntries.getAsLong() / CANDIDATES_PER_LIMIT
         || nanoTime.getAsLong() - last.nanos() >= CANDIDATE_NANOS) {
       addCandidate(live);
     }
@@ -152,7 +152,7 @@ public final class Snapshots {
   /** Copies the live shard set, which nobody may change meanwhile. */
   @CanIgnoreReturnValue
   synchronized Candidate addCandidate(ShardSet live) {
-    assert candidates.isEmpty() || newest().roster().index() <= live.index() : "invariant 5";
+    assert candidates.isEmpty() || newest().shardSet().index() <= live.index() : "invariant 5";
     if (candidates.size() == MAX_CANDIDATES) {
       candidates.remove(
           (int)
@@ -185,12 +185,12 @@ public final class Snapshots {
   }
 
   /** Whether a shard set could become the snapshot. Never waits. */
-  boolean isFlushed(ShardSet roster) {
-    if (roster.index() <= durable().index() || isHeldBefore(roster.index())) {
+  boolean isFlushed(ShardSet shardSet) {
+    if (shardSet.index() <= durable().index() || isHeldBefore(shardSet.index())) {
       return false;
     }
     Waiver now = waiver;
-    for (ShardSetEntry listed : roster.entries()) {
+    for (ShardSetEntry listed : shardSet.entries()) {
       ReplicaStore store = stores.find(listed.shardId());
       if (store == null) {
         return false;
@@ -199,7 +199,7 @@ public final class Snapshots {
       boolean waived =
           now.shards().contains(listed.shardId())
               && !store.reaches(last)
-              && roster.index() <= now.upTo().getAsLong();
+              && shardSet.index() <= now.upTo().getAsLong();
       if (!waived && !store.hasFlushed(last)) {
         return false;
       }
@@ -218,36 +218,36 @@ public final class Snapshots {
     }
     Candidate found = null;
     for (Candidate candidate : candidates) {
-      if (isFlushed(candidate.roster())) {
+      if (isFlushed(candidate.shardSet())) {
         found = candidate;
       }
     }
-    return found == null && change != null && isFlushed(change.roster()) ? change : found;
+    return found == null && change != null && isFlushed(change.shardSet()) ? change : found;
   }
 
   /** Makes a candidate the snapshot, unless a later one is. The caller answers for invariant 1. */
   void advance(Candidate next) throws IOException {
     synchronized (fileLock) {
-      if (next.roster().index() > durable().index()) {
-        if (stored || next.roster().founded() || stores.get(files.group()).shared()) {
-          files.write(next.roster());
+      if (next.shardSet().index() > durable().index()) {
+        if (stored || next.shardSet().founded() || stores.get(files.group()).shared()) {
+          files.write(next.shardSet());
           stored = true;
         }
-        assert stored || !next.roster().founded() : "invariant 3";
+        assert stored || !next.shardSet().founded() : "invariant 3";
         durable = next;
       }
     }
     synchronized (this) {
-      candidates.removeIf(candidate -> candidate.roster().index() <= next.roster().index());
-      if (change != null && change.roster().index() <= next.roster().index()) {
+      candidates.removeIf(candidate -> candidate.shardSet().index() <= next.shardSet().index());
+      if (change != null && change.shardSet().index() <= next.shardSet().index()) {
         change = null;
       }
     }
   }
 
   /** Makes a peer's shard set the snapshot, unless a later one is. */
-  void install(ShardSet roster) throws IOException {
-    advance(new Candidate(roster, durable.bytes() + unflushedBytes(), nanoTime.getAsLong()));
+  void install(ShardSet shardSet) throws IOException {
+    advance(new Candidate(shardSet, durable.bytes() + unflushedBytes(), nanoTime.getAsLong()));
   }
 
   /**
@@ -292,8 +292,8 @@ public final class Snapshots {
     Candidate before = durable;
     for (Candidate candidate : candidates) {
       if (bytes - before.bytes() >= limitBytes
-          || applied - before.roster().index() >= entries - entries / 4) {
-        List<ReplicaStore> found = unflushed(candidate.roster());
+          || applied - before.shardSet().index() >= entries - entries / 4) {
+        List<ReplicaStore> found = unflushed(candidate.shardSet());
         if (!found.isEmpty()) {
           return found;
         }
@@ -301,16 +301,16 @@ public final class Snapshots {
       before = candidate;
     }
     return change != null && nanoTime.getAsLong() - change.nanos() >= SETTLE_NANOS
-        ? unflushed(change.roster())
+        ? unflushed(change.shardSet())
         : List.of();
   }
 
   /**
    * Without those that are behind: no flush helps them, and a later shard set may not need them.
    */
-  private List<ReplicaStore> unflushed(ShardSet roster) {
+  private List<ReplicaStore> unflushed(ShardSet shardSet) {
     List<ReplicaStore> found = new ArrayList<>();
-    for (ShardSetEntry listed : roster.entries()) {
+    for (ShardSetEntry listed : shardSet.entries()) {
       ReplicaStore store = stores.find(listed.shardId());
       long last = listed.last().index();
       if (store != null && store.reaches(last) && store.flushed().index() < last) {

@@ -17,7 +17,7 @@ public final class StagedSweeper {
 
   private final StagedTables staged;
   private final Supplier<@Nullable List<Progress>> groups;
-  private final Chore sweeps;
+  private final SingleFlightTask sweeps;
 
   /** Confined to the thread that ticks. */
   private long ticks;
@@ -35,7 +35,7 @@ public final class StagedSweeper {
       StagedTables staged, Supplier<@Nullable List<Progress>> groups, Executor executor) {
     this.staged = staged;
     this.groups = groups;
-    this.sweeps = new Chore(executor);
+    this.sweeps = new SingleFlightTask(executor);
   }
 
   /** Call it every 100 ms; never waits. */

@@ -2,8 +2,8 @@ package io.silkkv.raftsm.group;
 
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.ShardStep;
 import io.silkkv.raftsm.shard.ShardStores;
-import io.silkkv.raftsm.shard.Step;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -14,31 +14,31 @@ import java.util.List;
  * @param stored whether it came from its files, and not from the engine of a solo group
  */
 public record StartingShardSet(
-    ShardSet roster, boolean stored, ShardSetFiles files, ShardStores.Claims stores) {
+    ShardSet shardSet, boolean stored, ShardSetFiles files, ShardStores.Claims stores) {
   /**
    * Reads the shard set and opens its stores. When it is lost, it is that before the first entry.
    */
   public static StartingShardSet read(ShardSetFiles files, ShardStores.Claims stores)
       throws IOException {
-    ShardSet roster = files.read();
-    boolean stored = roster != null;
-    if (roster == null) {
+    ShardSet shardSet = files.read();
+    boolean stored = shardSet != null;
+    if (shardSet == null) {
       ReplicaStore solo = stores.get(files.group());
       Position flushed = Position.of(solo.flushed());
-      roster = ShardSet.solo(files.group(), solo.shared() ? Position.NONE : flushed);
+      shardSet = ShardSet.solo(files.group(), solo.shared() ? Position.NONE : flushed);
     }
-    GroupState.openStores(roster, stores);
-    return new StartingShardSet(roster, stored, files, stores);
+    GroupState.openStores(shardSet, stores);
+    return new StartingShardSet(shardSet, stored, files, stores);
   }
 
   /** Whether the files of a founded shard set are missing, as far as its first shard tells. */
   public boolean isLost() {
-    return !stored && stores.get(roster.group()).shared();
+    return !stored && stores.get(shardSet.group()).shared();
   }
 
   /** The served shards whose stores lack what they had flushed. */
   public List<ShardSetEntry> lostShards() {
-    return roster.entries().stream()
+    return shardSet.entries().stream()
         .filter(
             listed ->
                 !listed.released() && !stores.get(listed.shardId()).reaches(listed.last().index()))
@@ -48,7 +48,7 @@ public record StartingShardSet(
 
   /** For a replica that has the log from the first entry on, and builds lost shards from it. */
   public StartingShardSet fromTheBeginning() {
-    ShardSet first = ShardSet.solo(roster.group(), Position.NONE);
+    ShardSet first = ShardSet.solo(shardSet.group(), Position.NONE);
     GroupState.openStores(first, stores);
     return new StartingShardSet(first, stored, files, stores);
   }
@@ -62,20 +62,20 @@ public record StartingShardSet(
    */
   public void acceptLoss(long logEnd, boolean alone) throws IOException {
     List<ShardSetEntry> served =
-        roster.entries().stream().filter(listed -> !listed.released()).toList();
+        shardSet.entries().stream().filter(listed -> !listed.released()).toList();
     for (ShardSetEntry listed : served) {
       Position reached = Position.of(stores.get(listed.shardId()).applied()).minus(listed.offset());
-      if (reached.index() > Math.max(logEnd, roster.index())) {
-        roster.passed(reached);
+      if (reached.index() > Math.max(logEnd, shardSet.index())) {
+        shardSet.passed(reached);
       }
     }
-    for (ShardSetEntry listed : roster.entries()) {
+    for (ShardSetEntry listed : shardSet.entries()) {
       ReplicaStore store = stores.get(listed.shardId());
       if (alone && !store.reaches(listed.last().index())) {
-        store.steps().share(new Step(-1, listed.last().term(), listed.last().index()));
+        store.steps().share(new ShardStep(-1, listed.last().term(), listed.last().index()));
         LogPosition unused = store.flushes().flush().join();
       }
     }
-    files.write(roster);
+    files.write(shardSet);
   }
 }

@@ -115,8 +115,8 @@ final class HistoryFile {
   }
 
   /** Appends blocks in one write, and shows them to readers. */
-  void append(WritableFile out, List<Block> blocks, long nowNanos) throws IOException {
-    ByteBuffer all = ByteBuffer.allocate(blocks.stream().mapToInt(Block::size).sum());
+  void append(WritableFile out, List<HistoryBlock> blocks, long nowNanos) throws IOException {
+    ByteBuffer all = ByteBuffer.allocate(blocks.stream().mapToInt(HistoryBlock::size).sum());
     blocks.forEach(block -> all.put(block.bytes().duplicate()));
     out.write(all.flip());
     mark(blocks.get(0).after(), size);
@@ -131,21 +131,21 @@ final class HistoryFile {
   }
 
   /** The blocks from the one that follows a sequence, until they have so many bytes. */
-  List<Block> read(long sequence, int bytes) throws IOException {
+  List<HistoryBlock> read(long sequence, int bytes) throws IOException {
     long end = size;
     long offset = Objects.requireNonNull(marks.floorEntry(sequence)).getValue();
-    List<Block> found = new ArrayList<>();
+    List<HistoryBlock> found = new ArrayList<>();
     long capacity = bytes;
     try (ReadableFile in = files.open(path)) {
       ByteBuffer chunk = ByteBuffer.allocate(0);
-      while (capacity > 0 && end - offset >= Block.HEADER_BYTES) {
-        chunk = atLeast(Block.HEADER_BYTES, chunk, in, offset, end);
-        long length = Block.sizeAt(chunk, chunk.position());
+      while (capacity > 0 && end - offset >= HistoryBlock.HEADER_BYTES) {
+        chunk = atLeast(HistoryBlock.HEADER_BYTES, chunk, in, offset, end);
+        long length = HistoryBlock.sizeAt(chunk, chunk.position());
         if (length > end - offset) {
           break;
         }
         chunk = atLeast((int) length, chunk, in, offset, end);
-        Block block = Block.read(chunk.slice(chunk.position(), (int) length));
+        HistoryBlock block = HistoryBlock.read(chunk.slice(chunk.position(), (int) length));
         if (block == null) {
           break;
         }

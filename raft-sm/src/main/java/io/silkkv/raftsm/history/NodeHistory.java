@@ -71,8 +71,8 @@ public final class NodeHistory {
     return history == null ? List.of() : records(history.read(after, bytes));
   }
 
-  private static List<HistoryRecord> records(List<Block> blocks) {
-    return blocks.stream().map(Block::record).toList();
+  private static List<HistoryRecord> records(List<HistoryBlock> blocks) {
+    return blocks.stream().map(HistoryBlock::record).toList();
   }
 
   /** Writes new records and deletes old ones. Call it every 100 ms or so; it waits for the disk. */

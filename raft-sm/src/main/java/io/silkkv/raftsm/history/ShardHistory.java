@@ -41,7 +41,7 @@ final class ShardHistory implements ChangeRecorder {
    * The newest records. Written ones stay for a tick, so that watchers who keep up read no file.
    */
   @GuardedBy("this")
-  private final List<Block> recent = new ArrayList<>();
+  private final List<HistoryBlock> recent = new ArrayList<>();
 
   /** How many of them are in files. */
   @GuardedBy("this")
@@ -86,7 +86,7 @@ final class ShardHistory implements ChangeRecorder {
 
   @Override
   public void record(HistoryRecord record) {
-    Block block = Block.of(record);
+    HistoryBlock block = HistoryBlock.of(record);
     synchronized (this) {
       recent.add(block);
     }
@@ -181,16 +181,16 @@ final class ShardHistory implements ChangeRecorder {
   }
 
   /** What memory holds of the records behind a sequence, until they have so many bytes. */
-  synchronized List<Block> recent(long after, int bytes) {
+  synchronized List<HistoryBlock> recent(long after, int bytes) {
     int first = recent.size() - 1;
     while (first >= 0 && recent.get(first).after() > after) {
       first--;
     }
-    List<Block> found = new ArrayList<>();
+    List<HistoryBlock> found = new ArrayList<>();
     long next = after;
     long capacity = bytes;
     for (int i = first; i >= 0 && i < recent.size() && capacity > 0; i++) {
-      Block block = recent.get(i);
+      HistoryBlock block = recent.get(i);
       if (block.upTo() <= next || block.after() > next) {
         break;
       }
@@ -202,8 +202,8 @@ final class ShardHistory implements ChangeRecorder {
   }
 
   /** Like {@link #recent}, from memory or else from a file. */
-  List<Block> read(long after, int bytes) {
-    List<Block> inMemory = recent(after, bytes);
+  List<HistoryBlock> read(long after, int bytes) {
+    List<HistoryBlock> inMemory = recent(after, bytes);
     if (!inMemory.isEmpty()) {
       return inMemory;
     }
@@ -233,8 +233,8 @@ final class ShardHistory implements ChangeRecorder {
 
   private synchronized void forgetWritten() {
     if (written > 0) {
-      List<Block> old = recent.subList(0, written);
-      files.memoryBytes().addAndGet(-old.stream().mapToLong(Block::size).sum());
+      List<HistoryBlock> old = recent.subList(0, written);
+      files.memoryBytes().addAndGet(-old.stream().mapToLong(HistoryBlock::size).sum());
       old.clear();
       written = 0;
     }
@@ -242,7 +242,7 @@ final class ShardHistory implements ChangeRecorder {
 
   private void write() {
     synchronized (writing) {
-      List<Block> fresh;
+      List<HistoryBlock> fresh;
       synchronized (this) {
         if (written == recent.size()) {
           return;
@@ -266,7 +266,7 @@ final class ShardHistory implements ChangeRecorder {
 
   /** Appends the first blocks that belong in one file; returns how many. */
   @GuardedBy("writing")
-  private int append(List<Block> blocks) throws IOException {
+  private int append(List<HistoryBlock> blocks) throws IOException {
     long after = blocks.get(0).after();
     long limit = files.options().fileBytes();
     if (tail != null && (tail.upTo != after || tail.file.size() >= limit)) {

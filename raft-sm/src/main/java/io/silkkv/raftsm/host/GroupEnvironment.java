@@ -1,12 +1,12 @@
 package io.silkkv.raftsm.host;
 
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.ReplicaListener;
-import io.silkkv.raftsm.ReplicaOptions;
+import io.silkkv.raftsm.group.ApplyReadAhead;
 import io.silkkv.raftsm.group.GroupState;
-import io.silkkv.raftsm.group.ReadAhead;
+import io.silkkv.raftsm.options.ReplicaOptions;
 import io.silkkv.raftsm.repair.PeerCopies;
 import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.status.ReplicaListener;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -47,7 +47,7 @@ public record GroupEnvironment(
         logLimits::entries,
         threads.apply(ReplicaThreads.Work.LOG_REPLAY),
         threads.apply(ReplicaThreads.Work.SNAPSHOT),
-        new ReadAhead.Readers(threads.apply(ReplicaThreads.Work.READ_AHEAD), options.diskReaders()),
+        new ApplyReadAhead.Readers(threads.apply(ReplicaThreads.Work.READ_AHEAD), options.diskReaders()),
         nanoTime);
   }
 }

@@ -1,9 +1,6 @@
 package io.silkkv.raftsm.host;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.RepairStatus;
-import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.group.ApplyLag;
@@ -13,6 +10,7 @@ import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
 import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.group.StartingShardSet;
+import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.prepare.Preparations;
 import io.silkkv.raftsm.repair.CheckpointDownload;
 import io.silkkv.raftsm.repair.GroupFetch;
@@ -20,6 +18,8 @@ import io.silkkv.raftsm.repair.GroupRepair;
 import io.silkkv.raftsm.repair.IntactPeers;
 import io.silkkv.raftsm.repair.Learners;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.status.RepairStatus;
+import io.silkkv.raftsm.status.ReplicaEvent;
 import io.silkkv.raftsm.transfer.ReplicaProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,7 +74,7 @@ public final class HostedGroup {
       VoteBan ban,
       BooleanSupplier mayPurge,
       GroupEnvironment environment) {
-    this.number = start.roster().group();
+    this.number = start.shardSet().group();
     this.notifier =
         new ReplicaNotifier(number, environment.listener(), environment.shardSetsChanged());
     this.state = new GroupState(start, passed, log, notifier, environment.stateSetup());
@@ -127,17 +127,17 @@ public final class HostedGroup {
 
   /** Never waits. */
   public ReplicaProgress progress() {
-    long index = state.roster().index();
+    long index = state.shardSet().index();
     return new ReplicaProgress(
         state.isIntact() ? index : -1,
         repair.status().phase() != RepairStatus.Phase.HEALTHY,
-        state.roster().founded() && state.isCurrent() ? state.passed() : -1,
+        state.shardSet().founded() && state.isCurrent() ? state.passed() : -1,
         preparations.prepared());
   }
 
   /** As {@link GroupMember#changeMembers}; new voters also need all shards. */
   public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
-    return learners.change(expected, voters, state.roster().index());
+    return learners.change(expected, voters, state.shardSet().index());
   }
 
   /** See {@link IntactPeers#handOver}. */
@@ -218,7 +218,7 @@ public final class HostedGroup {
       if (ban.inForce()) {
         ban.lift();
         member.mayVote(true);
-        String index = Long.toString(state.roster().index());
+        String index = Long.toString(state.shardSet().index());
         environment
             .listener()
             .event(ReplicaEvent.of(ReplicaEvent.Kind.VOTES_AGAIN, number, "index", index));
@@ -240,7 +240,7 @@ public final class HostedGroup {
   /** By shard, those that are limited. */
   private Map<Long, Long> writeRates() {
     Map<Long, Long> limited = new TreeMap<>();
-    for (ShardSetEntry listed : state.roster().entries()) {
+    for (ShardSetEntry listed : state.shardSet().entries()) {
       ReplicaStore store = state.stores().find(listed.shardId());
       long rate = store == null ? ApplyLag.UNLIMITED : store.engine().writeRate();
       if (rate != ApplyLag.UNLIMITED) {
@@ -259,7 +259,7 @@ public final class HostedGroup {
     return state.snapshots().unflushedBytes() < HELD_LOG_BYTES
         && environment.logLimits().allowHolding(state)
         && (served.test(number)
-            || state.roster().entries().stream()
+            || state.shardSet().entries().stream()
                 .mapToLong(ShardSetEntry::shardId)
                 .anyMatch(served));
   }

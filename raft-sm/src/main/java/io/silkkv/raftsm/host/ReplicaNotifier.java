@@ -1,8 +1,8 @@
 package io.silkkv.raftsm.host;
 
-import io.silkkv.raftsm.ReplicaEvent;
-import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.group.GroupListener;
+import io.silkkv.raftsm.status.ReplicaEvent;
+import io.silkkv.raftsm.status.ReplicaListener;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

@@ -1,7 +1,7 @@
 package io.silkkv.raftsm.prepare;
 
 import io.silkkv.engine.api.Slice;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.shard.EarlyMerge;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -20,7 +20,7 @@ import java.util.function.Function;
  * @param claims its own, so that the group's snapshots and repairs do not see the child
  */
 record MergePreparation(
-    RosterChange.Merge merge, GroupState state, ShardStores.Claims claims, Executor executor)
+    ShardSetChange.Merge merge, GroupState state, ShardStores.Claims claims, Executor executor)
     implements Preparation {
   @Override
   public long newShardId() {
@@ -29,8 +29,8 @@ record MergePreparation(
 
   @Override
   public boolean isAhead() {
-    return state.roster().served(merge.left()) != null
-        && state.roster().served(merge.right()) != null;
+    return state.shardSet().served(merge.left()) != null
+        && state.shardSet().served(merge.right()) != null;
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.silkkv.raftsm.prepare;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.repair.PeerCopies;
@@ -71,8 +71,8 @@ public final class Preparations implements AutoCloseable {
     this.nanoTime = nanoTime;
   }
 
-  /** See {@link io.silkkv.raftsm.replica.Group#prepare}. */
-  public boolean prepare(RosterChange change, Runnable askAgain) {
+  /** See {@link io.silkkv.raftsm.replica.LocalGroup#prepare}. */
+  public boolean prepare(ShardSetChange change, Runnable askAgain) {
     Preparation work = workFor(change);
     if (work == null || !work.isAhead()) {
       return true;
@@ -87,11 +87,11 @@ public final class Preparations implements AutoCloseable {
     return member.leads() && (known == null ? fresh : known).isReady();
   }
 
-  private @Nullable Preparation workFor(RosterChange change) {
-    if (change instanceof RosterChange.Divide divide) {
+  private @Nullable Preparation workFor(ShardSetChange change) {
+    if (change instanceof ShardSetChange.SplitShard divide) {
       return new SplitPreparation(divide, state, stores.newClaims(), executor);
     }
-    return change instanceof RosterChange.Merge merge
+    return change instanceof ShardSetChange.Merge merge
         ? new MergePreparation(merge, state, stores.newClaims(), executor)
         : null;
   }
@@ -251,7 +251,7 @@ public final class Preparations implements AutoCloseable {
     for (String peer : member.successors()) {
       CompletableFuture<Boolean> ready =
           copies
-              .progress(state.roster().group(), peer)
+              .progress(state.shardSet().group(), peer)
               .thenApply(said -> !said.hasYetToPrepare(newShardId))
               .exceptionally(silent -> true);
       all = all.thenCombine(ready, Boolean::logicalAnd);

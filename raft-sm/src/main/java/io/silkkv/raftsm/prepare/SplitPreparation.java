@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.prepare;
 
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.ShardSet;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
  * @param claims its own, so that the group's snapshots and repairs do not see the child
  */
 record SplitPreparation(
-    RosterChange.Divide divide, GroupState state, ShardStores.Claims claims, Executor executor)
+    ShardSetChange.SplitShard divide, GroupState state, ShardStores.Claims claims, Executor executor)
     implements Preparation {
   @Override
   public long newShardId() {
@@ -29,8 +29,8 @@ record SplitPreparation(
     ReplicaStore parent = state.stores().find(divide.shardId());
     return parent != null
         && parent.holds(divide.split().at())
-        && state.roster().served(divide.shardId()) != null
-        && state.roster().entry(newShardId()) == null;
+        && state.shardSet().served(divide.shardId()) != null
+        && state.shardSet().entry(newShardId()) == null;
   }
 
   @Override

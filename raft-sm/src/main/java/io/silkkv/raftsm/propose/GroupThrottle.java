@@ -1,6 +1,5 @@
 package io.silkkv.raftsm.propose;
 
-import io.silkkv.raftsm.WriteRate;
 import java.time.Duration;
 import java.util.function.Supplier;
 

@@ -2,7 +2,6 @@ package io.silkkv.raftsm.propose;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.raftsm.ProposalException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;

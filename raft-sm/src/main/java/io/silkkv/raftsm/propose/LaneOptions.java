@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.propose;
 
-import io.silkkv.raftsm.ProposalOptions;
+import io.silkkv.raftsm.options.ProposalOptions;
 
 /**
  * Bounds of one lane of proposals; see {@link ProposalOptions} for their meaning.

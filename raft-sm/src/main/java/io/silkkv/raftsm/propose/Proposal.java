@@ -1,8 +1,5 @@
 package io.silkkv.raftsm.propose;
 
-import io.silkkv.raftsm.EntryTimes;
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.TimedOutcome;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.LogEntry;
 import java.util.List;
@@ -90,7 +87,7 @@ public final class Proposal {
                   null));
         } else if (result instanceof CommandResult.TooManyClients) {
           future.completeExceptionally(tooManyClients());
-        } else if (result instanceof CommandResult.Crowded) {
+        } else if (result instanceof CommandResult.TooManyIntents) {
           future.completeExceptionally(
               ProposalException.retryAfter(
                   ProposalException.Reason.OVERLOADED,

@@ -1,17 +1,14 @@
 package io.silkkv.raftsm.propose;
 
-import io.silkkv.raftsm.Caller;
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.ProposalException.Reason;
-import io.silkkv.raftsm.ProposalOptions;
-import io.silkkv.raftsm.WriteLanes;
-import io.silkkv.raftsm.WriteRate;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.RoutedCommand;
 import io.silkkv.raftsm.command.SessionStamp;
-import io.silkkv.raftsm.command.ShardCommand;
 import io.silkkv.raftsm.command.TransactionStep;
+import io.silkkv.raftsm.options.ProposalOptions;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
+import io.silkkv.raftsm.queue.Caller;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.UUID;
@@ -146,7 +143,7 @@ public final class ProposalBatcher implements AutoCloseable {
     }
     var queued =
         new QueuedCommand(
-            new ShardCommand(shardId, command),
+            new RoutedCommand(shardId, command),
             encoded,
             sender,
             command.finishes() ? null : caller,
@@ -218,7 +215,7 @@ public final class ProposalBatcher implements AutoCloseable {
   }
 
   public WriteLanes lanes() {
-    return new WriteLanes(lanes.small().figures(), lanes.large().figures());
+    return new WriteLanes(lanes.small().statistics(), lanes.large().statistics());
   }
 
   /** Refuses what waits and what comes; entries in flight end through the log. */

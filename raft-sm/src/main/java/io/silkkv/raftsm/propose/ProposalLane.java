@@ -1,19 +1,16 @@
 package io.silkkv.raftsm.propose;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.raftsm.Backlog;
-import io.silkkv.raftsm.Caller;
-import io.silkkv.raftsm.FairQueue;
-import io.silkkv.raftsm.LaneFigures;
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.ProposalException.Reason;
-import io.silkkv.raftsm.TimedOutcome;
-import io.silkkv.raftsm.WaitMeter;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.RoutedCommand;
 import io.silkkv.raftsm.propose.LaneState.Batch;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
 import io.silkkv.raftsm.propose.SendRule.Decision;
+import io.silkkv.raftsm.queue.Caller;
+import io.silkkv.raftsm.queue.FairQueue;
+import io.silkkv.raftsm.queue.WaitEstimator;
+import io.silkkv.raftsm.queue.WaitMeter;
 import io.silkkv.router.Plural;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -54,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * SendRule} whether an entry leaves. If so, it schedules the task, which takes commands for as long
  * as they fit, with equal bytes for each sender ({@link FairQueue}). If the answer depends on the
  * time, it sets a timer. A command whose outcome would come too late by the queue's forecast
- * ({@link Backlog}) is refused as it comes, or dropped as it leaves.
+ * ({@link WaitEstimator}) is refused as it comes, or dropped as it leaves.
  *
  * <p>Why commands queue here, and not in Ratis: most of an entry's cost does not depend on its
  * size, and a command in the log can be neither dropped nor overtaken. With an entry for each
@@ -97,7 +94,7 @@ final class ProposalLane implements AutoCloseable {
   private final Deque<QueuedCommand> finishing = new ArrayDeque<>();
 
   @GuardedBy("lock")
-  private final Backlog backlog = new Backlog();
+  private final WaitEstimator backlog = new WaitEstimator();
 
   @GuardedBy("lock")
   private final LaneState state;
@@ -238,14 +235,14 @@ final class ProposalLane implements AutoCloseable {
     }
   }
 
-  LaneFigures figures() {
+  LaneStatistics statistics() {
     long now = threads.now();
     synchronized (lock) {
-      return new LaneFigures(
+      return new LaneStatistics(
           state.queuedCommands(),
           state.queuedBytes,
           state.entriesInFlight,
-          waits.figures(now),
+          waits.statistics(now),
           refusedCommands,
           proposedEntries);
     }
@@ -353,7 +350,7 @@ final class ProposalLane implements AutoCloseable {
   private Proposal toEntry(Batch taken) {
     List<QueuedCommand> batch = taken.commands();
     List<byte[]> encoded = new ArrayList<>(batch.size());
-    List<ShardCommand> commands = new ArrayList<>(batch.size());
+    List<RoutedCommand> commands = new ArrayList<>(batch.size());
     List<TimedOutcome> callers = new ArrayList<>(batch.size());
     for (QueuedCommand waiting : batch) {
       encoded.add(waiting.encoded);

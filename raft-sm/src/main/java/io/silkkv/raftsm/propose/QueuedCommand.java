@@ -1,16 +1,15 @@
 package io.silkkv.raftsm.propose;
 
-import io.silkkv.raftsm.Backlog;
-import io.silkkv.raftsm.Caller;
-import io.silkkv.raftsm.TimedOutcome;
 import io.silkkv.raftsm.command.Command;
-import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.RoutedCommand;
+import io.silkkv.raftsm.queue.Caller;
+import io.silkkv.raftsm.queue.WaitEstimator;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** A command in a {@link Throttle} or a {@link ProposalLane}, and who waits for it. Thread-safe. */
 final class QueuedCommand {
-  final ShardCommand command;
+  final RoutedCommand command;
   final byte[] encoded;
   final @Nullable Object sender;
   final long sinceNanos;
@@ -23,7 +22,7 @@ final class QueuedCommand {
   private final AtomicReference<@Nullable Caller> last;
 
   QueuedCommand(
-      ShardCommand command,
+      RoutedCommand command,
       byte[] encoded,
       @Nullable Object sender,
       @Nullable Caller caller,
@@ -54,7 +53,7 @@ final class QueuedCommand {
   }
 
   /** Whether any of its callers is still worth serving. */
-  boolean hasTime(long nowNanos, Backlog.@Nullable Forecast queue) {
+  boolean hasTime(long nowNanos, WaitEstimator.@Nullable Forecast queue) {
     Caller known = last.get();
     return known == null || known.hasTime(nowNanos, queue);
   }
@@ -85,7 +84,7 @@ final class QueuedCommand {
   }
 
   /** Whether it is to enter an entry now. If not, it never will. */
-  boolean claim(Backlog backlog, long nowNanos) {
+  boolean claim(WaitEstimator backlog, long nowNanos) {
     return first == null
         || (last.updateAndGet(
                     known ->

@@ -1,11 +1,9 @@
 package io.silkkv.raftsm.propose;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.raftsm.Backlog;
-import io.silkkv.raftsm.Caller.WritePriority;
-import io.silkkv.raftsm.FairQueue;
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.WriteRate;
+import io.silkkv.raftsm.queue.Caller.WritePriority;
+import io.silkkv.raftsm.queue.FairQueue;
+import io.silkkv.raftsm.queue.WaitEstimator;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -176,7 +174,7 @@ final class Throttle implements AutoCloseable {
       heldAt = rate;
       heldNanos = now;
       if (ahead > MAX_WAIT_NANOS
-          || (wait > 0 && !command.hasTime(now, new Backlog.Forecast(wait, service)))) {
+          || (wait > 0 && !command.hasTime(now, new WaitEstimator.Forecast(wait, service)))) {
         then.add(refuse(level, slot, ahead - MAX_WAIT_NANOS, full, now));
         return;
       }
@@ -205,7 +203,7 @@ final class Throttle implements AutoCloseable {
       Level level, Slot slot, double earliestNanos, double neededNanos, long now) {
     level.refusingNanos = level.promisedNanos - now < 0 ? now : level.refusingNanos;
     double longest =
-        (double) Math.min(FIRST_RETRY_NANOS + now - level.refusingNanos, Backlog.MAX_RETRY_NANOS);
+        (double) Math.min(FIRST_RETRY_NANOS + now - level.refusingNanos, WaitEstimator.MAX_RETRY_NANOS);
     double due = Math.max(Math.max(0, earliestNanos), (double) (level.promisedNanos - now));
     level.promisedNanos = now + (long) Math.min(due + neededNanos, longest);
     long millis = TimeUnit.NANOSECONDS.toMillis((long) Math.min(due, longest));

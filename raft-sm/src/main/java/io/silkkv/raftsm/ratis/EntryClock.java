@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.ratis;
 
-import io.silkkv.raftsm.EntryTimes;
+import io.silkkv.raftsm.propose.EntryTimes;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
 import java.util.function.LongSupplier;
 

@@ -4,7 +4,6 @@ import static io.silkkv.raftsm.ratis.FlushedSnapshot.termIndexOf;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.EntryCompression;
@@ -24,6 +23,7 @@ import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.status.ReplicaListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -168,7 +168,7 @@ public final class KvStateMachine extends BaseStateMachine {
     own.members().in(log);
     LogDirectory.syncNames(files, log);
     StartingShardSet start = new StartingShards(files, own, log).open(stores, voters);
-    Position position = start.roster().position();
+    Position position = start.shardSet().position();
     new StartingLog(number, files, own, listener, environment.wallClock())
         .prepare(storage, new LogEnd(position.term(), position.index()), voters);
     syncHook =

@@ -2,17 +2,17 @@ package io.silkkv.raftsm.ratis;
 
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.PrivateDirectories;
-import io.silkkv.raftsm.GroupSpec;
-import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.ReplicaListener;
-import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.log.LogDamagedException;
-import io.silkkv.raftsm.ratis.log.Votes;
+import io.silkkv.raftsm.member.GroupSpec;
+import io.silkkv.raftsm.member.PeerSpec;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
+import io.silkkv.raftsm.ratis.log.VoteStore;
 import io.silkkv.raftsm.ratis.transport.PeerConnections;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import io.silkkv.raftsm.ratis.transport.RatisMember;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -121,7 +121,7 @@ public final class RaftHost implements AutoCloseable {
     return new RaftTransport(
         options.peerId(),
         options.raft(),
-        new Votes(files, options.raftDirectory(), options::shardDirectory, listener::fatal),
+        new VoteStore(files, options.raftDirectory(), options::shardDirectory, listener::fatal),
         options.tls(),
         meter,
         listener,

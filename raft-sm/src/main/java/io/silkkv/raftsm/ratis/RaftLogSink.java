@@ -1,8 +1,8 @@
 package io.silkkv.raftsm.ratis;
 
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.propose.Proposal;
+import io.silkkv.raftsm.propose.ProposalException;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
 import io.silkkv.raftsm.propose.ProposalSink;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

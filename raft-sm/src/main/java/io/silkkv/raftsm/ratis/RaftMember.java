@@ -1,14 +1,14 @@
 package io.silkkv.raftsm.ratis;
 
-import io.silkkv.raftsm.GroupMembers;
-import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.ProposalException.Reason;
-import io.silkkv.raftsm.ReplicaEvent;
-import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.group.GroupMember;
+import io.silkkv.raftsm.member.GroupMembers;
+import io.silkkv.raftsm.member.PeerSpec;
+import io.silkkv.raftsm.propose.ProposalException;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.raftsm.status.ReplicaEvent;
+import io.silkkv.raftsm.status.ReplicaListener;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

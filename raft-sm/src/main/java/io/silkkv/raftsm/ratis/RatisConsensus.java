@@ -1,12 +1,12 @@
 package io.silkkv.raftsm.ratis;
 
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.GroupSpec;
-import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.consensus.Consensus;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.host.GroupEnvironment;
+import io.silkkv.raftsm.member.GroupSpec;
+import io.silkkv.raftsm.member.PeerSpec;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import io.silkkv.raftsm.transport.ReplicationMeter;

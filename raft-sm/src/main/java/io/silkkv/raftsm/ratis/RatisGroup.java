@@ -1,12 +1,12 @@
 package io.silkkv.raftsm.ratis;
 
-import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
+import io.silkkv.raftsm.status.ReplicaState;
 import java.time.Duration;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;

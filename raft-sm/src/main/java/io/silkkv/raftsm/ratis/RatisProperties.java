@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.ratis;
 
-import io.silkkv.raftsm.RaftSettings;
+import io.silkkv.raftsm.options.RaftSettings;
 import io.silkkv.raftsm.ratis.transport.SilkRpcType;
 import java.nio.file.Path;
 import java.time.Duration;

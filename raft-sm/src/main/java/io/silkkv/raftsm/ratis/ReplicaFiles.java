@@ -1,9 +1,9 @@
 package io.silkkv.raftsm.ratis;
 
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.group.ShardSetFiles;
 import io.silkkv.raftsm.host.VoteBan;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.ratis.log.LogEndMarker;
 import io.silkkv.raftsm.ratis.log.StoredMembers;
 import io.silkkv.raftsm.transfer.Directories;
@@ -25,7 +25,7 @@ public record ReplicaFiles(
     LogEndMarker endMarker,
     StoredMembers members,
     VoteBan ban,
-    ShardSetFiles roster) {
+    ShardSetFiles shardSet) {
   public static ReplicaFiles of(FileSystem files, ReplicaServerOptions options, UUID group) {
     long number = group.getLeastSignificantBits();
     Path directory = options.shardDirectory(number);
@@ -61,7 +61,7 @@ public record ReplicaFiles(
 
   /** Deletes all of it. The end marker goes last, so that a start finds what a crash has left. */
   public void delete(FileSystem files) throws IOException {
-    roster.delete();
+    shardSet.delete();
     for (Path own :
         List.of(
             directory.resolve("votes"), directory.resolve("vote-ban"), damagedLog(), purgedLog())) {

@@ -1,9 +1,9 @@
 package io.silkkv.raftsm.ratis;
 
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.GroupSpec;
-import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.ReplicaServerOptions;
+import io.silkkv.raftsm.member.GroupSpec;
+import io.silkkv.raftsm.member.PeerSpec;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.ratis.log.LogDirectory;
 import io.silkkv.raftsm.recover.RecoveryFiles;
 import io.silkkv.raftsm.shard.ReplicaStore;

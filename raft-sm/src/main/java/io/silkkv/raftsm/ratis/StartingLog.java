@@ -1,8 +1,6 @@
 package io.silkkv.raftsm.ratis;
 
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.ReplicaEvent;
-import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.host.AcceptedLosses;
 import io.silkkv.raftsm.host.VoteBan;
 import io.silkkv.raftsm.log.LogDamagedException;
@@ -11,6 +9,8 @@ import io.silkkv.raftsm.ratis.log.LogEnd;
 import io.silkkv.raftsm.ratis.log.LogQuarantine;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.ratis.log.StoredMembers;
+import io.silkkv.raftsm.status.ReplicaEvent;
+import io.silkkv.raftsm.status.ReplicaListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;

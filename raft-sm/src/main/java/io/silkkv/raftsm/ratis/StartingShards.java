@@ -22,19 +22,19 @@ record StartingShards(FileSystem files, ReplicaFiles own, Path log) {
    * @throws LogDamagedException when data is lost that no other replica can have
    */
   StartingShardSet open(ShardStores.Claims stores, Set<String> givenVoters) throws IOException {
-    StartingShardSet start = StartingShardSet.read(own.roster(), stores);
+    StartingShardSet start = StartingShardSet.read(own.shardSet(), stores);
     List<ShardSetEntry> lost = start.lostShards();
     boolean accepted = own.ban().lossAccepted();
     if (lost.isEmpty() && !accepted) {
       return start;
     }
-    long index = start.roster().index();
+    long index = start.shardSet().index();
     LogCheck check = LogCheck.of(files, log, index);
     long first = Segment.firstIndex(files, log);
     if (accepted && start.isLost() && (first > 0 || check.lastIndex() < 0)) {
       throw new IOException(
           "both copies of the shard set (the file roster) are lost, in "
-              + own.roster().directories()
+              + own.shardSet().directories()
               + ": the shards cannot be used without it. Put a copy back");
     }
     Set<String> voters = check.voters().isEmpty() ? givenVoters : check.voters();

@@ -364,7 +364,7 @@ public final class FollowerReads {
   }
 
   /** What happened so far. */
-  public ReadFigures figures() {
-    return new ReadFigures(rounds.sum(), shared.sum(), refused.sum());
+  public ReadStatistics statistics() {
+    return new ReadStatistics(rounds.sum(), shared.sum(), refused.sum());
   }
 }

@@ -3,7 +3,7 @@ package io.silkkv.raftsm.recover;
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Merge;
@@ -52,12 +52,12 @@ final class KnownRanges {
   }
 
   void learn(LogEntry entry) {
-    RosterChange change = entry instanceof LogEntry.Change changing ? changing.change() : null;
+    ShardSetChange change = entry instanceof LogEntry.Change changing ? changing.change() : null;
     if (entry instanceof LogEntry.SoloSplit solo) {
       add(solo.split());
-    } else if (change instanceof RosterChange.Divide divide) {
+    } else if (change instanceof ShardSetChange.SplitShard divide) {
       add(divide.split());
-    } else if (change instanceof RosterChange.Merge merge) {
+    } else if (change instanceof ShardSetChange.Merge merge) {
       add(merge.newShardId(), merge.start(), merge.end());
     }
   }

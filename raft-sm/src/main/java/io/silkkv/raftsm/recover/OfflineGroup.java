@@ -2,12 +2,12 @@ package io.silkkv.raftsm.recover;
 
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
+import io.silkkv.raftsm.group.ApplyReadAhead;
 import io.silkkv.raftsm.group.GroupListener;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.ReadAhead;
 import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.ratis.log.LogCheck;
@@ -57,7 +57,7 @@ final class OfflineGroup implements GroupListener, LogTail {
     log = new StoredLog(number, disk.files(), directory);
     firstIndex = Segment.firstIndex(disk.files(), directory);
     StartingShardSet start = StartingShardSet.read(disk.scratchShardSet(id), stores);
-    long flushed = start.roster().index();
+    long flushed = start.shardSet().index();
     LogCheck check = LogCheck.of(disk.files(), directory, flushed);
     damaged =
         check.state() == LogCheck.State.DAMAGED
@@ -73,7 +73,7 @@ final class OfflineGroup implements GroupListener, LogTail {
     state =
         new GroupState(
             start,
-            start.roster().index(),
+            start.shardSet().index(),
             this,
             this,
             new GroupState.Setup(
@@ -81,17 +81,17 @@ final class OfflineGroup implements GroupListener, LogTail {
                 () -> Long.MAX_VALUE,
                 Runnable::run,
                 snapshot -> {},
-                ReadAhead.Readers.NONE,
+                ApplyReadAhead.Readers.NONE,
                 () -> 0));
   }
 
   /** Those behind the snapshot. Each proves where a release in another group was committed. */
-  List<RosterChange.Adopt> adoptions() throws IOException {
-    List<RosterChange.Adopt> found = new ArrayList<>();
-    long index = state.roster().index();
+  List<ShardSetChange.Adopt> adoptions() throws IOException {
+    List<ShardSetChange.Adopt> found = new ArrayList<>();
+    long index = state.shardSet().index();
     for (Entry entry = log.entry(++index); entry != null; entry = log.entry(++index)) {
       if (entry.content() instanceof LogEntry.Change change
-          && change.change() instanceof RosterChange.Adopt adopt) {
+          && change.change() instanceof ShardSetChange.Adopt adopt) {
         found.add(adopt);
       }
     }
@@ -99,13 +99,13 @@ final class OfflineGroup implements GroupListener, LogTail {
     return found;
   }
 
-  void applyAll(KnownRanges ranges, List<RosterChange.Adopt> adoptions) throws IOException {
-    for (long index = firstIndex; index <= state.roster().index() + 1; index++) {
+  void applyAll(KnownRanges ranges, List<ShardSetChange.Adopt> adoptions) throws IOException {
+    for (long index = firstIndex; index <= state.shardSet().index() + 1; index++) {
       Entry entry = log.entry(index);
       if (entry == null) {
         continue;
       }
-      if (index > state.roster().index()) {
+      if (index > state.shardSet().index()) {
         Position at = new Position(entry.term(), index);
         if (isOverruled(at) || adoptions.stream().anyMatch(adopt -> isOverruled(at, adopt))) {
           break;
@@ -123,8 +123,8 @@ final class OfflineGroup implements GroupListener, LogTail {
   }
 
   /** Whether a later leader had released a shard by this entry's index. */
-  private boolean isOverruled(Position entry, RosterChange.Adopt adopt) {
-    ShardSetEntry listed = state.roster().served(adopt.shardId());
+  private boolean isOverruled(Position entry, ShardSetChange.Adopt adopt) {
+    ShardSetEntry listed = state.shardSet().served(adopt.shardId());
     return listed != null
         && entry.index() + listed.offset().index() >= adopt.index()
         && entry.term() + listed.offset().term() < adopt.term();
@@ -132,7 +132,7 @@ final class OfflineGroup implements GroupListener, LogTail {
 
   /** Whether a checkpoint of a later leader arrived before this entry was cut off. */
   private boolean isOverruled(Position entry) {
-    for (ShardSetEntry listed : state.roster().entries()) {
+    for (ShardSetEntry listed : state.shardSet().entries()) {
       LogPosition has = state.stores().get(listed.shardId()).applied();
       if (!listed.released()
           && has.index() < entry.index() + listed.offset().index()
@@ -140,7 +140,7 @@ final class OfflineGroup implements GroupListener, LogTail {
         return true;
       }
     }
-    return entry.term() < state.roster().position().term();
+    return entry.term() < state.shardSet().position().term();
   }
 
   /** Offers stores the steps for which another group had to come first. */
@@ -155,14 +155,14 @@ final class OfflineGroup implements GroupListener, LogTail {
    * now.
    */
   private void offer(LogEntry next) {
-    RosterChange change = offered instanceof LogEntry.Change changing ? changing.change() : null;
+    ShardSetChange change = offered instanceof LogEntry.Change changing ? changing.change() : null;
     if (offered instanceof LogEntry.Ingestion ingestion
         && state.stores().tablesGivenUp() > givenUp) {
       missingTables.putIfAbsent(
           ingestion.shardId(), state.stores().get(ingestion.shardId()).applied().sequence());
-    } else if (change instanceof RosterChange.Divide divide) {
+    } else if (change instanceof ShardSetChange.SplitShard divide) {
       inherit(divide.shardId(), divide.split().newShardId());
-    } else if (change instanceof RosterChange.Merge merge) {
+    } else if (change instanceof ShardSetChange.Merge merge) {
       inherit(merge.left(), merge.newShardId());
       inherit(merge.right(), merge.newShardId());
     }
@@ -179,8 +179,8 @@ final class OfflineGroup implements GroupListener, LogTail {
 
   /** Notes how far a copy reaches, if it has all of this log. */
   void noteReach(ShardCopy.Builder copy) {
-    ShardSetEntry listed = state.roster().served(copy.getShardId());
-    Position end = state.roster().position();
+    ShardSetEntry listed = state.shardSet().served(copy.getShardId());
+    Position end = state.shardSet().position();
     if (listed != null && end.index() >= 0 && listed.last().index() == copy.getClock().getIndex()) {
       copy.setClock(
           position(end.term() + listed.offset().term(), end.index() + listed.offset().index()));
@@ -204,7 +204,7 @@ final class OfflineGroup implements GroupListener, LogTail {
           "the log of group "
               + number
               + " is damaged or missing after entry "
-              + state.roster().index());
+              + state.shardSet().index());
     }
     if (state.stores().tablesGivenUp() > 0) {
       warnings.add(
@@ -214,7 +214,7 @@ final class OfflineGroup implements GroupListener, LogTail {
               + state.stores().tablesGivenUp()
               + " ingested SST files; repeat the last ingest or restore");
     }
-    state.roster().entries().stream()
+    state.shardSet().entries().stream()
         .filter(listed -> !state.isUpToDate(listed))
         .map(ShardSetEntry::shardId)
         .sorted()
@@ -244,7 +244,7 @@ final class OfflineGroup implements GroupListener, LogTail {
 
   @Override
   public void split(long shardId, long newShardId) {
-    if (!state.roster().founded()) {
+    if (!state.shardSet().founded()) {
       splitOff.add(newShardId);
     }
   }

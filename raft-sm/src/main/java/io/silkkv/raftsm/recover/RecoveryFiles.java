@@ -69,10 +69,10 @@ public record RecoveryFiles(FileSystem files, Path root, Path logRoot) {
   }
 
   ShardSetFiles scratchShardSet(UUID group) {
-    return roster(scratch(), group);
+    return shardSet(scratch(), group);
   }
 
-  private ShardSetFiles roster(Path base, UUID group) {
+  private ShardSetFiles shardSet(Path base, UUID group) {
     long number = group.getLeastSignificantBits();
     return new ShardSetFiles(
         files, number, List.of(base.resolve("shards/" + number), base.resolve("witness/" + group)));
@@ -151,7 +151,7 @@ public record RecoveryFiles(FileSystem files, Path root, Path logRoot) {
           .formatAlone(self.peerId(), self.raftAddress(), new LogEnd(START.term(), START.index()));
       if (group.number() != ShardMap.META_SHARD_ID) {
         List<Long> shardIds = map.shardsOf(group.number()).stream().map(Shard::shardId).toList();
-        roster(root, id).write(InitialShardSet.of(group.number(), map.version(), shardIds, START));
+        shardSet(root, id).write(InitialShardSet.of(group.number(), map.version(), shardIds, START));
       }
     }
     discardScratch();

@@ -1,9 +1,7 @@
 package io.silkkv.raftsm.recover;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.engine.EngineInspector;
 import io.silkkv.engine.EngineMerge;
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.LsmEngine;
 import io.silkkv.engine.api.EngineException;
@@ -14,10 +12,12 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.VersionsLostException;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
+import io.silkkv.engine.tools.EngineInspector;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.apply.ShardState;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.ratis.log.LogDirectory;
 import io.silkkv.raftsm.recover.KnownRanges.Range;
 import io.silkkv.raftsm.shard.EarlyMarker;
@@ -117,7 +117,7 @@ public final class Salvage {
             LOG::debug);
     try (ShardStores stores = new ShardStores(setup)) {
       List<ShardStores.Claims> claims = new ArrayList<>();
-      List<RosterChange.Adopt> adoptions = new ArrayList<>();
+      List<ShardSetChange.Adopt> adoptions = new ArrayList<>();
       for (UUID id : ids) {
         ShardStores.Claims own = stores.newClaims();
         OfflineGroup group = new OfflineGroup(disk, id, own, missingTables);

@@ -1,9 +1,9 @@
 package io.silkkv.raftsm.repair;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.raftsm.ReplicaEvent;
-import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.group.Position;
+import io.silkkv.raftsm.status.ReplicaEvent;
+import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.router.pace.Backoff;
 import java.io.IOException;
 import java.time.Duration;

@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
 /** Copies that come through the transfer service of other nodes. */
 public record FetchedCopies(CheckpointFetcher fetcher) implements PeerCopies {
   @Override
-  public ShardSet roster(long group, String peerId, long minIndex) throws IOException {
-    return ShardSet.decode(group, fetcher.roster(group, peerId, minIndex));
+  public ShardSet shardSet(long group, String peerId, long minIndex) throws IOException {
+    return ShardSet.decode(group, fetcher.shardSet(group, peerId, minIndex));
   }
 
   @Override

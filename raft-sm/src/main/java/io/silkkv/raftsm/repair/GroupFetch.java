@@ -35,14 +35,14 @@ public final class GroupFetch {
    */
   public GroupFetch(GroupState state, PeerCopies copies, Predicate<String> mayFollowAtOnce) {
     this.mayFollowAtOnce = mayFollowAtOnce;
-    this.group = state.roster().group();
+    this.group = state.shardSet().group();
     this.state = state;
     this.copies = copies;
   }
 
   /** Whether the log from its first entry on is not enough: shards may have come with data. */
   boolean isFounded(String peerId) throws IOException {
-    return copies.roster(group, peerId, -1).founded();
+    return copies.shardSet(group, peerId, -1).founded();
   }
 
   /**
@@ -52,22 +52,22 @@ public final class GroupFetch {
    */
   public Position run(String peerId, long minIndex, boolean urgent, BooleanSupplier wanted)
       throws IOException, InterruptedException {
-    ShardSet roster = copies.roster(group, peerId, minIndex);
+    ShardSet shardSet = copies.shardSet(group, peerId, minIndex);
 
-    if (roster.index() < minIndex) {
+    if (shardSet.index() < minIndex) {
       throw new IOException(
           "the checkpoint of "
               + peerId
               + " ends at index "
-              + roster.index()
+              + shardSet.index()
               + ", before "
               + minIndex);
     }
-    if (roster.founded()) {
+    if (shardSet.founded()) {
       state.snapshots().store();
     }
-    boolean shardsLater = roster.founded() && mayFollowAtOnce.test(peerId);
-    for (ShardSetEntry listed : roster.entries()) {
+    boolean shardsLater = shardSet.founded() && mayFollowAtOnce.test(peerId);
+    for (ShardSetEntry listed : shardSet.entries()) {
       if (!wanted.getAsBoolean() || state.isClosed()) {
         throw new IOException("the checkpoint of " + peerId + " is not wanted any more");
       }
@@ -76,8 +76,8 @@ public final class GroupFetch {
         shard(listed.shardId(), peerId, listed.last().index(), urgent);
       }
     }
-    state.install(roster);
-    return roster.position();
+    state.install(shardSet);
+    return shardSet.position();
   }
 
   private void shard(long shardId, String peerId, long index, boolean urgent)
@@ -99,7 +99,7 @@ public final class GroupFetch {
 
   /** Frees the space of what attempts left, also those of an earlier process. */
   void dropLeftovers() {
-    List<ReplicaStore> inRepair = state.unsound();
+    List<ReplicaStore> inRepair = state.unhealthy();
     for (ReplicaStore store : state.stores().all()) {
       try {
         if (!inRepair.contains(store)) {

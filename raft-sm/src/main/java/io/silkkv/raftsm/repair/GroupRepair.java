@@ -1,19 +1,19 @@
 package io.silkkv.raftsm.repair;
 
 import io.silkkv.engine.api.LogPosition;
-import io.silkkv.raftsm.RepairStatus;
-import io.silkkv.raftsm.RepairStatus.Phase;
-import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.group.ApplyLag;
-import io.silkkv.raftsm.group.Chore;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.Position;
 import io.silkkv.raftsm.group.ShardSet;
 import io.silkkv.raftsm.group.ShardSetEntry;
+import io.silkkv.raftsm.group.SingleFlightTask;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.StoreCheckpoints;
+import io.silkkv.raftsm.status.RepairStatus;
+import io.silkkv.raftsm.status.RepairStatus.Phase;
+import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.raftsm.transfer.NoSpaceException;
 import io.silkkv.router.pace.Backoff;
 import java.io.IOException;
@@ -71,7 +71,7 @@ public final class GroupRepair {
   private final ReplicaListener listener;
   private final BooleanSupplier mayHoldLog;
   private final RepairTracker board;
-  private final Chore attempts;
+  private final SingleFlightTask attempts;
 
   /** The entry after which the replica's log begins. */
   private final long logStart;
@@ -114,11 +114,11 @@ public final class GroupRepair {
     this.state = state;
     this.member = member;
     this.copies = copies;
-    this.peers = new IntactPeers(state.roster().group(), member, copies, lag);
+    this.peers = new IntactPeers(state.shardSet().group(), member, copies, lag);
     this.listener = listener;
     this.mayHoldLog = mayHoldLog;
     this.board = new RepairTracker(listener);
-    this.attempts = new Chore(executor);
+    this.attempts = new SingleFlightTask(executor);
     this.logStart = state.passed();
     poll();
   }
@@ -142,10 +142,10 @@ public final class GroupRepair {
     restTicks.updateAndGet(
         left -> rebuilding ? Math.min(MAX_REST_TICKS, left + REST_FACTOR) : Math.max(0, left - 1));
     boolean busy = attempts.isUnderWay();
-    board.keepOnly(shardId -> !state.isCurrent() || state.roster().entry(shardId) != null);
+    board.keepOnly(shardId -> !state.isCurrent() || state.shardSet().entry(shardId) != null);
     for (long shardId : board.open()) {
       if (isHealthy(shardId) && (!busy || board.waits(shardId))) {
-        board.repaired(shardId, "raft", state.roster().index(), 0);
+        board.repaired(shardId, "raft", state.shardSet().index(), 0);
       }
     }
     if (busy) {
@@ -164,7 +164,7 @@ public final class GroupRepair {
   /** Also while an attempt runs, or waits for that of another group. */
   private void askPeers() {
     List<Long> open = board.open();
-    if (state.roster().founded()) {
+    if (state.shardSet().founded()) {
       state.snapshots().passOver(Set.copyOf(open), this::logNotNeededUpTo);
     }
     if (open.isEmpty()) {
@@ -185,7 +185,7 @@ public final class GroupRepair {
 
   private void poll() {
     Map<Long, Stall> next = new HashMap<>();
-    for (ReplicaStore store : state.unsound()) {
+    for (ReplicaStore store : state.unhealthy()) {
       long index = store.applied().index();
       Stall before = stalls.get(store.shardId());
       int ticks =
@@ -205,11 +205,11 @@ public final class GroupRepair {
     if (!state.isCurrent()) {
       String gap =
           "the engine ends at log entry "
-              + state.roster().index()
+              + state.shardSet().index()
               + " and the Raft log begins at "
               + (logStart + 1)
               + ": files of the engine are missing";
-      board.damaged(state.roster().group(), gap);
+      board.damaged(state.shardSet().group(), gap);
     }
   }
 
@@ -225,7 +225,7 @@ public final class GroupRepair {
   }
 
   private boolean isHealthy(long shardId) {
-    ShardSetEntry listed = state.roster().entry(shardId);
+    ShardSetEntry listed = state.shardSet().entry(shardId);
     ReplicaStore store = state.stores().find(shardId);
     return state.isCurrent()
         && (listed == null
@@ -256,7 +256,7 @@ public final class GroupRepair {
       board.enter(shardId, Phase.HANDING_OVER, String.join(" or ", successors));
     }
     return listener
-        .chooseSuccessors(state.roster().group(), successors)
+        .chooseSuccessors(state.shardSet().group(), successors)
         .thenCompose(peers::handOver)
         .exceptionally(
             e -> {
@@ -318,7 +318,7 @@ public final class GroupRepair {
     }
     if (isHealthy(shardId)) {
       restTicks.set(0);
-      board.repaired(shardId, "rebuild", state.roster().index(), replayed);
+      board.repaired(shardId, "rebuild", state.shardSet().index(), replayed);
     } else {
       board.advise(
           shardId, failures.size() == 1 && isStuck(shardId) ? ShardRebuild.RECOVER_ADVICE : advice);
@@ -347,13 +347,13 @@ public final class GroupRepair {
             : state.stores().all().stream()
                 .filter(
                     store ->
-                        state.roster().entry(store.shardId()) == null
+                        state.shardSet().entry(store.shardId()) == null
                             && store.applied().index() >= 0);
     return sources.filter(store -> store.health().damage() != null).toList();
   }
 
   private void fetchShard(long shardId, String peer) throws IOException, InterruptedException {
-    logNeededAfter = state.roster().index();
+    logNeededAfter = state.shardSet().index();
     try {
       ShardSet from = state.copy();
       ShardSetEntry listed = from.entry(shardId);
@@ -392,7 +392,7 @@ public final class GroupRepair {
     } catch (IOException e) {
       if (!(e.getCause() instanceof NoSpaceException full)
           || full.missingBytes() > store.fileBytes()
-          || !state.roster().founded()
+          || !state.shardSet().founded()
           || peers.intactIndexNow() < logIndex) {
         throw e;
       }
@@ -436,6 +436,6 @@ public final class GroupRepair {
     board.fetching(shardId, peer, logStart);
     Position position =
         new GroupFetch(state, copies, source -> false).run(peer, logStart, true, () -> true);
-    board.repaired(shardId, peer, position.index(), state.roster().index() - position.index());
+    board.repaired(shardId, peer, position.index(), state.shardSet().index() - position.index());
   }
 }

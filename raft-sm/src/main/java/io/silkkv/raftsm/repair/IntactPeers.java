@@ -1,8 +1,8 @@
 package io.silkkv.raftsm.repair;
 
-import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.group.ApplyLag;
 import io.silkkv.raftsm.group.GroupMember;
+import io.silkkv.raftsm.propose.ProposalException;
 import io.silkkv.raftsm.transfer.ReplicaProgress;
 import java.util.Comparator;
 import java.util.List;

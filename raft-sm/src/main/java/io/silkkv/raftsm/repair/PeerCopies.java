@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /** Fetches checkpoints, shard sets and progress from peers. Calls without a future block. */
 public interface PeerCopies {
   /** A peer's shard set that reaches an index. */
-  ShardSet roster(long group, String peerId, long minIndex) throws IOException;
+  ShardSet shardSet(long group, String peerId, long minIndex) throws IOException;
 
   /** Fails when the peer does not answer. */
   CompletableFuture<ReplicaProgress> progress(long group, String peerId);

@@ -1,10 +1,10 @@
 package io.silkkv.raftsm.repair;
 
-import io.silkkv.raftsm.RepairStatus;
-import io.silkkv.raftsm.RepairStatus.Phase;
-import io.silkkv.raftsm.ReplicaEvent;
-import io.silkkv.raftsm.ReplicaEvent.Kind;
-import io.silkkv.raftsm.ReplicaListener;
+import io.silkkv.raftsm.status.RepairStatus;
+import io.silkkv.raftsm.status.RepairStatus.Phase;
+import io.silkkv.raftsm.status.ReplicaEvent;
+import io.silkkv.raftsm.status.ReplicaEvent.Kind;
+import io.silkkv.raftsm.status.ReplicaListener;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -3,12 +3,12 @@ package io.silkkv.raftsm.repair;
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.rebuild.KeyRange;
-import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.ShardSetEntry;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.StoreRebuild;
+import io.silkkv.raftsm.status.RepairStatus;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Shard;
@@ -122,10 +122,10 @@ final class ShardRebuild {
   /** Returns the keys that the peer cannot read either. If there are none, the store is intact. */
   private List<KeyRange> patchFrom(String peer) throws IOException, InterruptedException {
     // This fails soon for a dead peer, for whose timeout the shard must not be paused.
-    var unused = copies.progress(state.roster().group(), peer).join();
+    var unused = copies.progress(state.shardSet().group(), peer).join();
     boolean aligns =
         store.health().isHalted()
-            || (!member.leads() && state.roster().served(store.shardId()) != null);
+            || (!member.leads() && state.shardSet().served(store.shardId()) != null);
     if (aligns) {
       store.steps().pauseAt(store.applied().index());
     }
@@ -184,7 +184,7 @@ final class ShardRebuild {
 
   /** Whether this group's log holds all steps of the shard after an index. */
   private boolean isReplayable(long index) {
-    ShardSetEntry served = state.roster().served(store.shardId());
+    ShardSetEntry served = state.shardSet().served(store.shardId());
     ShardSetEntry snapshot = state.snapshots().durable().entry(store.shardId());
     return !state.isClosed()
         && served != null
@@ -212,7 +212,7 @@ final class ShardRebuild {
   private boolean takesDeletes() {
     long shardId = store.shardId();
     return !store.health().isHalted()
-        && state.roster().entry(shardId) != null
+        && state.shardSet().entry(shardId) != null
         && shardId != ShardMap.META_SHARD_ID;
   }
 

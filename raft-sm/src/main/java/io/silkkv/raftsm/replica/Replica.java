@@ -4,13 +4,13 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.raftsm.Caller;
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.expiry.ClockPauses;
+import io.silkkv.raftsm.propose.ProposalException;
+import io.silkkv.raftsm.queue.Caller;
 import io.silkkv.raftsm.read.FollowerReads;
+import io.silkkv.raftsm.status.ReplicaState;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Locks;
@@ -30,7 +30,7 @@ public interface Replica {
   long shardId();
 
   /** The group that carries the shard now, or has released it last. */
-  Group group();
+  LocalGroup group();
 
   /** Whether this replica believes to lead its shard. A hint: propose and read decide. */
   boolean leads();
@@ -49,7 +49,7 @@ public interface Replica {
 
   /**
    * Completes when a read of {@link #engine()} is linearizable; fails with {@link
-   * io.silkkv.raftsm.ProposalException}.
+   * io.silkkv.raftsm.propose.ProposalException}.
    *
    * @param thread completes the result, unless that is known at once. If it is the caller's event
    *     loop, all reads of its present iteration share a round

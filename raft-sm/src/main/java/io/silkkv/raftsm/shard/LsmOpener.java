@@ -1,15 +1,15 @@
 package io.silkkv.raftsm.shard;
 
-import io.silkkv.engine.EngineInspector;
 import io.silkkv.engine.EngineMerge;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.LsmEngine;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.options.EngineSettings;
 import io.silkkv.engine.rebuild.Rebuilder;
+import io.silkkv.engine.tools.EngineInspector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.PinnedTables;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.engine.volume.TableRoom;
+import io.silkkv.engine.volume.DiskSpace;
 import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.command.ShardEntry;
@@ -71,7 +71,7 @@ public final class NewShards {
    *
    * @return whether the parent took the step now
    */
-  public boolean split(ReplicaStore parent, ReplicaStore child, ShardEntry entry, Step step)
+  public boolean split(ReplicaStore parent, ReplicaStore child, ShardEntry entry, ShardStep step)
       throws IOException {
     long before = step.after();
     if (!child.canStore(before) && parent.applied().index() == before) {
@@ -189,7 +189,7 @@ public final class NewShards {
               new LogPosition(term, index, sequence),
               state.encode());
     } catch (EngineIoException failure) {
-      if (!TableRoom.isFromFullDisk(failure, setup.files().freeBytes(setup.shardsDirectory()))) {
+      if (!DiskSpace.isFromFullDisk(failure, setup.files().freeBytes(setup.shardsDirectory()))) {
         throw failure;
       }
       LOG.warn("shard {} waits for free disk space: {}", child.shardId(), failure.getMessage());

@@ -129,14 +129,14 @@ public final class ShardStores implements AutoCloseable {
      * @param logIndex of the entry in the group's log
      * @return null when the step is not taken now
      */
-    public @Nullable CommandResult ingest(LogEntry.Ingestion entry, long logIndex, Step step) {
+    public @Nullable CommandResult ingest(LogEntry.Ingestion entry, long logIndex, ShardStep step) {
       ReplicaStore store = get(entry.shardId());
       Path file = staged.use(entry.ingest(), store, step.index());
       return store.ingests().apply(entry, file, () -> giveUp(entry, logIndex), step);
     }
 
     /** Offers an early child an ingest of its parent. It stays behind if the table is missing. */
-    public void mirrorIngest(LogEntry.Ingestion entry, ReplicaStore child, Step step) {
+    public void mirrorIngest(LogEntry.Ingestion entry, ReplicaStore child, ShardStep step) {
       Path file = staged.use(entry.ingest(), child, step.index());
       var unused = child.ingests().apply(entry, file, () -> false, step.mirror());
     }

@@ -4,7 +4,7 @@ import io.silkkv.raftsm.apply.CommandApplier;
 import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.command.Command;
-import io.silkkv.raftsm.expiry.Sweep;
+import io.silkkv.raftsm.expiry.ExpirySweep;
 import io.silkkv.raftsm.runtime.Platform;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ public final class StoreExpiry {
   private final RunningClock clock;
 
   /** Written by any thread. */
-  private volatile @Nullable Sweep sweep;
+  private volatile @Nullable ExpirySweep sweep;
 
   StoreExpiry(ReplicaStore store, Platform platform) {
     this.store = store;
@@ -29,17 +29,17 @@ public final class StoreExpiry {
   }
 
   /** Shows a sweep each batch from now on, until the engine is replaced; null for none. */
-  public void sweepBy(@Nullable Sweep next) {
+  public void sweepBy(@Nullable ExpirySweep next) {
     sweep = next;
   }
 
-  public boolean isSweptBy(Sweep one) {
+  public boolean isSweptBy(ExpirySweep one) {
     return sweep == one;
   }
 
-  /** See {@link Sweep#allowedRate}. A damaged shard is not swept. */
+  /** See {@link ExpirySweep#allowedRate}. A damaged shard is not swept. */
   public long allowedRate(Command command, int bytes) {
-    Sweep now = sweep;
+    ExpirySweep now = sweep;
     return now == null || store.health().damage() != null
         ? Long.MAX_VALUE
         : now.allowedRate(command, bytes);
@@ -48,7 +48,7 @@ public final class StoreExpiry {
   /** False only if no key has expired since the last timestamp. For the leader; reads no file. */
   public boolean mayShowExpiredKeys() {
     ShardClock logged = clock.logged();
-    Sweep now = sweep;
+    ExpirySweep now = sweep;
     // The sweep learns of a transaction's TTLs only at the commit.
     return logged.inUse()
         && (now == null
@@ -57,7 +57,7 @@ public final class StoreExpiry {
   }
 
   void passOnWritten(CommandApplier applier) {
-    Sweep now = sweep;
+    ExpirySweep now = sweep;
     if (now != null) {
       now.written(applier.written());
     }

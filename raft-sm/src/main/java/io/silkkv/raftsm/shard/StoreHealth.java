@@ -1,8 +1,8 @@
 package io.silkkv.raftsm.shard;
 
-import io.silkkv.engine.CheckedDigest;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.tools.CheckedDigest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

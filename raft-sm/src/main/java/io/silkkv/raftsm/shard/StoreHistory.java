@@ -11,7 +11,7 @@ record StoreHistory(ReplicaStore store, ChangeRecorder recorder) {
   /**
    * Adds the step that was just applied, if it changed a watched shard. Under the store's mutex.
    */
-  void add(Open now, Step step, BiFunction<Long, Long, HistoryRecord> change) {
+  void add(Open now, ShardStep step, BiFunction<Long, Long, HistoryRecord> change) {
     if (!step.mirrored() && now.state().watched()) {
       long after = store.applied().sequence();
       long upTo = now.engine().applied().sequence();

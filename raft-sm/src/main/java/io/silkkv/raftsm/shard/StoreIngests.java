@@ -35,7 +35,7 @@ public final class StoreIngests {
    * @return null when the step is not taken now
    */
   @Nullable CommandResult apply(
-      LogEntry.Ingestion entry, @Nullable Path file, BooleanSupplier giveUp, Step step) {
+      LogEntry.Ingestion entry, @Nullable Path file, BooleanSupplier giveUp, ShardStep step) {
     lastIngest.accumulateAndGet(step.index(), Math::max);
     List<CommandResult> results =
         store.steps().take(step, now -> applyTo(now, entry, file, giveUp, step));
@@ -48,7 +48,7 @@ public final class StoreIngests {
   }
 
   private @Nullable List<CommandResult> applyTo(
-      Open now, LogEntry.Ingestion entry, @Nullable Path file, BooleanSupplier giveUp, Step step) {
+      Open now, LogEntry.Ingestion entry, @Nullable Path file, BooleanSupplier giveUp, ShardStep step) {
     IngestApplier applier = new IngestApplier(now.engine(), now.state());
     Ingest ingest = entry.ingest();
     if (file == null && applier.needsTable(entry) && !giveUp.getAsBoolean()) {

@@ -1,6 +1,5 @@
 package io.silkkv.raftsm.shard;
 
-import io.silkkv.engine.CheckedDigest;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.ReadView;
@@ -12,6 +11,7 @@ import io.silkkv.engine.rebuild.EngineCopy;
 import io.silkkv.engine.rebuild.KeyRange;
 import io.silkkv.engine.rebuild.UnreadableKeys;
 import io.silkkv.engine.rebuild.ViewCopy;
+import io.silkkv.engine.tools.CheckedDigest;
 import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
 import java.io.IOException;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies committed log entries to one shard's store. A shard sees each entry that concerns it as a
- * {@link Step}, which names the shard's step before it.
+ * {@link ShardStep}, which names the shard's step before it.
  *
  * <p>Invariants:
  *
@@ -64,18 +64,18 @@ public final class StoreSteps {
    *
    * @return one result per command, in order; null when the step is not taken now
    */
-  public @Nullable List<CommandResult> apply(ShardEntry entry, Step step) {
+  public @Nullable List<CommandResult> apply(ShardEntry entry, ShardStep step) {
     Open now = store.engines().current();
     return now != null && now.applier().touchesValues(entry)
         ? setup.memory().<@Nullable List<CommandResult>>withPermit(() -> applyNow(entry, step))
         : applyNow(entry, step);
   }
 
-  private @Nullable List<CommandResult> applyNow(ShardEntry entry, Step step) {
+  private @Nullable List<CommandResult> applyNow(ShardEntry entry, ShardStep step) {
     return take(step, now -> applyTo(now, entry, step));
   }
 
-  private List<CommandResult> applyTo(Open now, ShardEntry entry, Step step) {
+  private List<CommandResult> applyTo(Open now, ShardEntry entry, ShardStep step) {
     Split split = entry.split();
     if (split != null) {
       // Before the keys are deleted: readers look at it after they have read.
@@ -99,7 +99,7 @@ public final class StoreSteps {
    *
    * @return whether the step was taken now
    */
-  boolean giveAway(ShardEntry split, Step step, CompletableFuture<EarlyMarker> childStored) {
+  boolean giveAway(ShardEntry split, ShardStep step, CompletableFuture<EarlyMarker> childStored) {
     Consumer<EarlyMarker> syncFirst = mark -> store.flushes().beforeNextFlush(mark::syncDeletion);
     Function<Open, @Nullable List<CommandResult>> work =
         now -> {
@@ -110,17 +110,17 @@ public final class StoreSteps {
   }
 
   /** Takes a step that changes no data. */
-  public void skip(Step step) {
+  public void skip(ShardStep step) {
     var unused = take(step, now -> skip(now, step));
   }
 
-  private static List<CommandResult> skip(Open now, Step step) {
+  private static List<CommandResult> skip(Open now, ShardStep step) {
     now.applier().skip(step.term(), step.index());
     return List.of();
   }
 
   /** Takes the step from which on it is {@link ReplicaStore#shared}. */
-  public void share(Step step) {
+  public void share(ShardStep step) {
     var unused =
         take(
             step,
@@ -133,7 +133,7 @@ public final class StoreSteps {
 
   /** Does a step's work under the mutex, if it is the next step; else returns null. */
   @Nullable List<CommandResult> take(
-      Step step, Function<Open, @Nullable List<CommandResult>> work) {
+      ShardStep step, Function<Open, @Nullable List<CommandResult>> work) {
     if (step.after() < 0) {
       store.open(true);
     }
@@ -173,7 +173,7 @@ public final class StoreSteps {
     return results;
   }
 
-  private boolean isNext(Step step) {
+  private boolean isNext(ShardStep step) {
     return store.reaches(step.after())
         && !store.reaches(step.index())
         && (!step.mirrored() || store.earlyChild().isEarly());

@@ -37,7 +37,7 @@ public record Access(List<Keys> keys) {
 
     /** Whether a range that overlaps these keys passes a test. */
     <V> boolean overlaps(RangeTree<Slice, V> ranges, Predicate<V> test) {
-      return ranges.anyMeeting(first, this::reaches, test);
+      return ranges.anyOverlapping(first, this::reaches, test);
     }
 
     /** What a map has for these keys. */

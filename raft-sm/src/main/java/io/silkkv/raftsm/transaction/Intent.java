@@ -4,16 +4,16 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.KeyInterval;
+import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.ResultCodec;
 import io.silkkv.raftsm.command.SessionStamp;
-import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.StepCodec;
-import io.silkkv.raftsm.command.Stretch;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.raftsm.command.Versions;
 import java.util.ArrayList;
@@ -51,12 +51,12 @@ import org.jspecify.annotations.Nullable;
  * @param receipt null unless the attempt wants versions
  */
 public record Intent(
-    Attempt attempt,
+    TransactionAttempt attempt,
     Parts layout,
     boolean committed,
     @Nullable SessionStamp session,
     List<Slice> reads,
-    List<Stretch> ranges,
+    List<KeyInterval> ranges,
     List<PreparedWrite> writes,
     Map<Integer, Long> counters,
     long expiresAt,
@@ -77,7 +77,7 @@ public record Intent(
   }
 
   /** Of all parts, if it {@link #knowsAllParts}. The root's comes first in any case. */
-  public List<Span> spans() {
+  public List<PartSpan> spans() {
     return layout.spans();
   }
 
@@ -91,7 +91,7 @@ public record Intent(
   }
 
   /** The parts that have voted yes and reach into this shard, by their index. */
-  public Map<Integer, Span> parts() {
+  public Map<Integer, PartSpan> parts() {
     return layout.voted();
   }
 
@@ -136,7 +136,7 @@ public record Intent(
         committed,
         session,
         reads.stream().map(Slice::copy).toList(),
-        ranges.stream().map(Stretch::copy).toList(),
+        ranges.stream().map(KeyInterval::copy).toList(),
         writes.stream().map(PreparedWrite::copy).toList(),
         counters,
         expiresAt,
@@ -244,7 +244,7 @@ public record Intent(
             reads.stream().filter(inside).toList(),
             ranges.stream()
                 .flatMap(range -> Stream.ofNullable(range.within(start, end)))
-                .map(Stretch::copy)
+                .map(KeyInterval::copy)
                 .toList(),
             writes.stream().flatMap(write -> Stream.ofNullable(write.within(start, end))).toList(),
             counters,
@@ -292,7 +292,7 @@ public record Intent(
   long bytes() {
     long bytes = ITEM_BYTES * (1L + reads.size() + ranges.size() + writes.size() + counters.size());
     bytes += layout.bytes() + (receipt == null ? 0 : receipt.bytes());
-    for (Stretch range : ranges) {
+    for (KeyInterval range : ranges) {
       bytes += range.bytes();
     }
     for (Slice key : reads) {
@@ -337,7 +337,7 @@ public record Intent(
   }
 
   static Intent decode(ByteReader in, boolean oneKeySpace) {
-    Attempt attempt = StepCodec.readAttempt(in);
+    TransactionAttempt attempt = StepCodec.readAttempt(in);
     Parts layout = Parts.decode(in, oneKeySpace);
     int flags = in.u8();
     SessionStamp session =
@@ -352,7 +352,7 @@ public record Intent(
         (flags & COMMITTED) != 0,
         session,
         reads,
-        (flags & RANGES) == 0 ? List.of() : in.list(2, Stretch::decode),
+        (flags & RANGES) == 0 ? List.of() : in.list(2, KeyInterval::decode),
         writes,
         counters,
         expiresAt,

@@ -1,9 +1,9 @@
 package io.silkkv.raftsm.transaction;
 
 import io.silkkv.engine.api.Slice;
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -29,7 +29,7 @@ public final class Intents {
   /** Beyond these, the lowest floor becomes that of all coordinators. */
   private static final int MAX_FLOORS = 256;
 
-  private final ConcurrentNavigableMap<Attempt, Intent> intents = new ConcurrentSkipListMap<>();
+  private final ConcurrentNavigableMap<TransactionAttempt, Intent> intents = new ConcurrentSkipListMap<>();
   private final Locks locks = new Locks();
   private final NavigableMap<Long, Long> floors = new TreeMap<>();
   private long lowestFloor;
@@ -45,7 +45,7 @@ public final class Intents {
     return locks;
   }
 
-  public @Nullable Intent get(Attempt attempt) {
+  public @Nullable Intent get(TransactionAttempt attempt) {
     return intents.get(attempt);
   }
 
@@ -92,7 +92,7 @@ public final class Intents {
     }
   }
 
-  public void remove(Attempt attempt) {
+  public void remove(TransactionAttempt attempt) {
     Intent old = intents.remove(attempt);
     if (old != null) {
       bytes -= old.bytes();

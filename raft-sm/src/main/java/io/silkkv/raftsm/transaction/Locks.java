@@ -2,10 +2,10 @@ package io.silkkv.raftsm.transaction;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
-import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.KeyInterval;
+import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.SessionStamp;
-import io.silkkv.raftsm.command.Span;
-import io.silkkv.raftsm.command.Stretch;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.router.RangeTree;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,7 +44,7 @@ public final class Locks {
   private long rangeNumber;
 
   private final AtomicInteger rangeCount = new AtomicInteger();
-  private final Map<Attempt, Holder> holders = new HashMap<>();
+  private final Map<TransactionAttempt, Holder> holders = new HashMap<>();
 
   /** Those that the present entry has freed. */
   private final List<Holder> freed = new ArrayList<>();
@@ -63,11 +63,11 @@ public final class Locks {
    * @param released opens when it ends
    */
   public record Held(
-      Slice key, @Nullable Slice end, Attempt attempt, List<Span> spans, Latch released) {
+      Slice key, @Nullable Slice end, TransactionAttempt attempt, List<PartSpan> spans, Latch released) {
 
     /** The first key behind it. */
     public Slice behind() {
-      return end == null ? Stretch.next(key) : end;
+      return end == null ? KeyInterval.next(key) : end;
     }
   }
 
@@ -92,8 +92,8 @@ public final class Locks {
 
   /** Stays the same while a split or a further part changes its intent. */
   private static final class Holder {
-    private final Attempt attempt;
-    private final List<Span> spans;
+    private final TransactionAttempt attempt;
+    private final List<PartSpan> spans;
     private final Latch released = new Latch();
     private Set<Slice> keys = Set.of();
     private List<RangeTree.Item<Slice, Lock>> ranges = List.of();
@@ -199,7 +199,7 @@ public final class Locks {
     List<RangeTree.Item<Slice, Lock>> ranges = new ArrayList<>();
     intent.ranges().forEach(range -> ranges.add(lock(range, holder, false)));
     for (PreparedWrite write : intent.writes()) {
-      Stretch range = write.range();
+      KeyInterval range = write.range();
       if (range == null) {
         wanted.put(write.key(), true);
       } else {
@@ -220,7 +220,7 @@ public final class Locks {
     nextLapse = Intent.earlier(nextLapse, holder.expiresAt);
   }
 
-  private RangeTree.Item<Slice, Lock> lock(Stretch range, Holder holder, boolean exclusive) {
+  private RangeTree.Item<Slice, Lock> lock(KeyInterval range, Holder holder, boolean exclusive) {
     return new RangeTree.Item<>(
         range.start(),
         range.end(),
@@ -255,7 +255,7 @@ public final class Locks {
   }
 
   /** Ends the locks of an attempt for later commands; for readers at {@link #release}. */
-  void free(Attempt attempt) {
+  void free(TransactionAttempt attempt) {
     Holder holder = holders.remove(attempt);
     if (holder != null) {
       holder.free = true;

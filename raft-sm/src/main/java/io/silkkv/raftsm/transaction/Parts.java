@@ -3,7 +3,7 @@ package io.silkkv.raftsm.transaction;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
-import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.StepCodec;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import java.util.Collections;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param count of all parts
  * @param voted the parts that have voted yes and reach into this shard, by their index
  */
-public record Parts(List<Span> spans, int count, Map<Integer, Span> voted) {
+public record Parts(List<PartSpan> spans, int count, Map<Integer, PartSpan> voted) {
 
   public Parts {
     spans = List.copyOf(spans);
@@ -38,8 +38,8 @@ public record Parts(List<Span> spans, int count, Map<Integer, Span> voted) {
   }
 
   /** Of all spans, and a bit for each part that has voted. */
-  private static Parts of(List<Span> spans, long mask) {
-    SortedMap<Integer, Span> voted = new TreeMap<>();
+  private static Parts of(List<PartSpan> spans, long mask) {
+    SortedMap<Integer, PartSpan> voted = new TreeMap<>();
     for (int part = 0; part < Math.min(spans.size(), Long.SIZE); part++) {
       if ((mask & (1L << part)) != 0) {
         voted.put(part, spans.get(part));
@@ -53,21 +53,21 @@ public record Parts(List<Span> spans, int count, Map<Integer, Span> voted) {
   }
 
   Parts copy() {
-    List<Span> own = spans.stream().map(Span::copy).toList();
-    Map<Integer, Span> yes = new TreeMap<>(voted);
+    List<PartSpan> own = spans.stream().map(PartSpan::copy).toList();
+    Map<Integer, PartSpan> yes = new TreeMap<>(voted);
     yes.replaceAll((part, span) -> knowsAll() ? own.get(part) : span.copy());
     return new Parts(own, count, yes);
   }
 
   Parts plus(Parts other) {
-    Map<Integer, Span> both = new TreeMap<>(voted);
+    Map<Integer, PartSpan> both = new TreeMap<>(voted);
     both.putAll(other.voted);
     return new Parts(!knowsAll() && other.knowsAll() ? other.spans : spans, count, both);
   }
 
   /** Those that reach into a shard from start to before end. */
   Parts within(Slice start, @Nullable Slice end) {
-    Map<Integer, Span> left = new TreeMap<>(voted);
+    Map<Integer, PartSpan> left = new TreeMap<>(voted);
     left.values()
         .removeIf(
             span -> !span.reaches(start) || (end != null && span.first().compareTo(end) >= 0));
@@ -79,9 +79,9 @@ public record Parts(List<Span> spans, int count, Map<Integer, Span> voted) {
     return bytes(spans) + (knowsAll() ? 0 : bytes(voted.values()));
   }
 
-  private static long bytes(Iterable<Span> spans) {
+  private static long bytes(Iterable<PartSpan> spans) {
     long bytes = 0;
-    for (Span span : spans) {
+    for (PartSpan span : spans) {
       bytes += Intent.ITEM_BYTES + span.bytes();
     }
     return bytes;
@@ -106,9 +106,9 @@ public record Parts(List<Span> spans, int count, Map<Integer, Span> voted) {
     if (!oneKeySpace) {
       return of(StepCodec.readSpans(in), in.u64());
     }
-    List<Span> spans = StepCodec.readBounds(in);
+    List<PartSpan> spans = StepCodec.readBounds(in);
     int count = StepCodec.readIndex(in);
-    Map<Integer, Span> voted = new TreeMap<>();
+    Map<Integer, PartSpan> voted = new TreeMap<>();
     for (int left = in.count(1); left > 0; left--) {
       voted.put(in.varint(count - 1), StepCodec.readBound(in));
     }

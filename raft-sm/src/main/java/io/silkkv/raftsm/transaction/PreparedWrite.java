@@ -4,8 +4,8 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
+import io.silkkv.raftsm.command.KeyInterval;
 import io.silkkv.raftsm.command.StepCodec;
-import io.silkkv.raftsm.command.Stretch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,17 +55,17 @@ public record PreparedWrite(
   }
 
   /** Null unless it deletes a range. */
-  @Nullable Stretch range() {
-    return kind == Kind.DELETE_RANGE ? new Stretch(key, value) : null;
+  @Nullable KeyInterval range() {
+    return kind == Kind.DELETE_RANGE ? new KeyInterval(key, value) : null;
   }
 
   /** What a shard from start to before end keeps of it, if anything. */
   @Nullable PreparedWrite within(Slice start, @Nullable Slice end) {
-    Stretch range = range();
+    KeyInterval range = range();
     if (range == null) {
       return key.compareTo(start) >= 0 && (end == null || key.compareTo(end) < 0) ? this : null;
     }
-    Stretch piece = range.within(start, end);
+    KeyInterval piece = range.within(start, end);
     return piece == null ? null : of(kind, piece.start().copy(), piece.end().copy(), 0);
   }
 

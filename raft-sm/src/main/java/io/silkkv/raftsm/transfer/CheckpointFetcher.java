@@ -107,7 +107,7 @@ public final class CheckpointFetcher {
   }
 
   /** The bytes of a peer's shard set. Blocks. */
-  public byte[] roster(long group, String fromPeerId, long minIndex) throws IOException {
+  public byte[] shardSet(long group, String fromPeerId, long minIndex) throws IOException {
     try {
       return TransferGrpc.newBlockingStub(channels.apply(fromPeerId))
           .withDeadlineAfter(options.stallLimit().toNanos(), TimeUnit.NANOSECONDS)

@@ -178,8 +178,8 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     try {
       execute(
           () -> {
-            byte[] roster = shardSets.offer(group, request.getMinIndex());
-            if (roster == null) {
+            byte[] shardSet = shardSets.offer(group, request.getMinIndex());
+            if (shardSet == null) {
               observer.onError(
                   status(
                       Status.FAILED_PRECONDITION,
@@ -194,7 +194,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
               servedAt.put(group, environment.nanoTime().getAsLong());
             }
             observer.onNext(
-                GetRosterResponse.newBuilder().setRoster(ByteString.copyFrom(roster)).build());
+                GetRosterResponse.newBuilder().setRoster(ByteString.copyFrom(shardSet)).build());
             observer.onCompleted();
           });
     } catch (RejectedExecutionException stopping) {

@@ -176,7 +176,7 @@ public final class CommandModel {
   private Fault update(Update update, List<Long> counters) {
     Slice key = update.key();
     VersionedValue found = live(key);
-    long expiresAt = update.lifetimeMillis() == 0 ? 0 : clock + update.lifetimeMillis();
+    long expiresAt = update.ttlMillis() == 0 ? 0 : clock + update.ttlMillis();
     if (update instanceof Update.Plain plain) {
       write(plain.mutation());
     } else if (update instanceof Update.PutFor put) {

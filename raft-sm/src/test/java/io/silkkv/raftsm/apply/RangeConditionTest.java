@@ -22,11 +22,11 @@ import io.silkkv.raftsm.command.CommandResult.Written;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.Condition.NoneNewer;
 import io.silkkv.raftsm.command.Entries;
+import io.silkkv.raftsm.command.KeyInterval;
 import io.silkkv.raftsm.command.RandomCommands;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.command.Split;
-import io.silkkv.raftsm.command.Stretch;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.shard.Stores;
 import java.nio.file.Path;
@@ -101,7 +101,7 @@ class RangeConditionTest {
               engine.applied().sequence()
                   + (random.nextInt(40) == 0 ? 1 : -random.nextInt(1 << random.nextInt(5))));
       conditions.add(
-          new NoneNewer(start, start.compareTo(end) < 0 ? end : Stretch.BEHIND_ALL_KEYS, sequence));
+          new NoneNewer(start, start.compareTo(end) < 0 ? end : KeyInterval.BEHIND_ALL_KEYS, sequence));
     }
     return conditions;
   }
@@ -138,16 +138,16 @@ class RangeConditionTest {
     for (int i = 1; i <= 1000; i++) {
       conditions.add(new NoneNewer(number(5000 - i), number(5000 + i), 1000 - i));
     }
-    List<Stretch> searched = new ArrayList<>();
+    List<KeyInterval> searched = new ArrayList<>();
     RangeChecks checks =
         new RangeChecks(
             (start, end, sequence) -> {
-              searched.add(new Stretch(start, end));
+              searched.add(new KeyInterval(start, end));
               return null;
             });
 
     assertThat(checks.firstFailed(conditions, range -> false)).isEqualTo(1000);
-    assertThat(searched).containsExactly(new Stretch(number(4000), number(6000)));
+    assertThat(searched).containsExactly(new KeyInterval(number(4000), number(6000)));
   }
 
   private static Slice number(int number) {
@@ -160,7 +160,7 @@ class RangeConditionTest {
     var unused = applier.apply(new ShardEntry(0, 0, new Split(9, at, Z)), 1, index++);
 
     assertThat(apply(when(new NoneNewer(A, at, 0)))).isInstanceOf(Applied.class);
-    assertThat(apply(when(new NoneNewer(A, Stretch.next(at), 0)))).isEqualTo(new Moved());
+    assertThat(apply(when(new NoneNewer(A, KeyInterval.next(at), 0)))).isEqualTo(new Moved());
   }
 
   @Test

@@ -7,7 +7,6 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Ended;
@@ -17,12 +16,13 @@ import io.silkkv.raftsm.command.CommandResult.Written;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.Condition.NoneNewer;
 import io.silkkv.raftsm.command.Entries;
+import io.silkkv.raftsm.command.KeyInterval;
+import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.ResultCodec;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardEntry;
-import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.Split;
-import io.silkkv.raftsm.command.Stretch;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.TransactionStep.Commit;
 import io.silkkv.raftsm.command.TransactionStep.Forget;
@@ -72,7 +72,7 @@ class ReshapedCommitTest {
       while (shards.size() != wantedShards) {
         reshape();
       }
-      commit(new Attempt(1, round, 0), new SessionStamp(new UUID(1, round), 1, 1), batch());
+      commit(new TransactionAttempt(1, round, 0), new SessionStamp(new UUID(1, round), 1, 1), batch());
 
       Map<Slice, Slice> values = new TreeMap<>();
       shards
@@ -88,7 +88,7 @@ class ReshapedCommitTest {
     List<Update> updates = new ArrayList<>();
     for (int i = random.nextInt(30); i >= 0; i--) {
       Slice key = key(random.nextInt(KEYS));
-      Stretch range = range(20);
+      KeyInterval range = range(20);
       updates.add(
           switch (random.nextInt(8)) {
             case 0 -> new Update.Plain(new WriteBatch.DeleteRange(range.start(), range.end()));
@@ -98,17 +98,17 @@ class ReshapedCommitTest {
             default -> new Update.Plain(new WriteBatch.Put(key, key(i)));
           });
     }
-    Stretch read =
-        wantedShards > Long.SIZE ? new Stretch(key(0), Stretch.BEHIND_ALL_KEYS) : range(80);
+    KeyInterval read =
+        wantedShards > Long.SIZE ? new KeyInterval(key(0), KeyInterval.BEHIND_ALL_KEYS) : range(80);
     return Command.updating(null, List.of(new NoneNewer(read.start(), read.end(), 0)), updates);
   }
 
-  private Stretch range(int maxKeys) {
+  private KeyInterval range(int maxKeys) {
     int first = random.nextInt(KEYS);
-    return new Stretch(key(first), key(first + 1 + random.nextInt(maxKeys)));
+    return new KeyInterval(key(first), key(first + 1 + random.nextInt(maxKeys)));
   }
 
-  private void commit(Attempt attempt, SessionStamp session, Command batch) {
+  private void commit(TransactionAttempt attempt, SessionStamp session, Command batch) {
     Slice home = batch.updates().get(0).key();
     prepare(attempt, session, batch, home);
     reshapeALittle();
@@ -149,18 +149,18 @@ class ReshapedCommitTest {
   /** The share of one shard. */
   private record Part(
       Shard shard,
-      Span span,
+      PartSpan span,
       List<Condition> conditions,
       List<Update> updates,
       List<Integer> places) {}
 
-  private void prepare(Attempt attempt, SessionStamp session, Command batch, Slice home) {
+  private void prepare(TransactionAttempt attempt, SessionStamp session, Command batch, Slice home) {
     List<Part> parts =
         shards.keySet().stream()
             .map(first -> part(batch, first))
             .filter(part -> !part.conditions().isEmpty() || !part.updates().isEmpty())
             .toList();
-    List<Span> spans = parts.stream().map(Part::span).toList();
+    List<PartSpan> spans = parts.stream().map(Part::span).toList();
     for (int i = 0; i < parts.size(); i++) {
       Part part = parts.get(i);
       Prepare step = new Prepare(attempt, spans, i, 0, List.of(), Prepare.Mode.BUDGETED).rooted();
@@ -185,18 +185,18 @@ class ReshapedCommitTest {
     Part part =
         new Part(
             shard,
-            Span.before(first, end),
+            PartSpan.before(first, end),
             new ArrayList<>(),
             new ArrayList<>(),
             new ArrayList<>());
-    Stretch read = ((NoneNewer) batch.conditions().get(0)).interval().within(first, end);
+    KeyInterval read = ((NoneNewer) batch.conditions().get(0)).interval().within(first, end);
     if (read != null) {
       part.conditions()
           .add(new NoneNewer(read.start(), read.end(), shard.engine.applied().sequence()));
     }
     List<Access.Keys> written = Access.of(batch.when(List.of())).keys();
     for (int place = 0; place < written.size(); place++) {
-      Stretch piece = interval(written.get(place)).within(first, end);
+      KeyInterval piece = interval(written.get(place)).within(first, end);
       if (piece != null) {
         part.places().add(place);
         part.updates()
@@ -209,19 +209,19 @@ class ReshapedCommitTest {
     return part;
   }
 
-  private static Stretch interval(Access.Keys keys) {
-    return new Stretch(keys.first(), keys.end() == null ? Stretch.next(keys.first()) : keys.end());
+  private static KeyInterval interval(Access.Keys keys) {
+    return new KeyInterval(keys.first(), keys.end() == null ? KeyInterval.next(keys.first()) : keys.end());
   }
 
   /** Against ranges and keys, for writers in the log and for readers beside it. */
   private void assertLocks(Command batch) {
     List<Access.Keys> held = Access.of(batch).keys();
     for (int i = 0; i < 50; i++) {
-      Stretch wanted = range(6);
+      KeyInterval wanted = range(6);
       Slice first = shards.floorKey(wanted.start());
       Slice end = random.nextBoolean() ? null : wanted.within(first, endOf(first)).end();
       Access.Keys keys = new Access.Keys(wanted.start(), end, random.nextBoolean());
-      Stretch range = interval(keys);
+      KeyInterval range = interval(keys);
       List<Access.Keys> met =
           held.stream()
               .filter(each -> interval(each).within(range.start(), range.end()) != null)
@@ -299,7 +299,7 @@ class ReshapedCommitTest {
   }
 
   private Slice endOf(Slice first) {
-    return Objects.requireNonNullElse(shards.higherKey(first), Stretch.BEHIND_ALL_KEYS);
+    return Objects.requireNonNullElse(shards.higherKey(first), KeyInterval.BEHIND_ALL_KEYS);
   }
 
   private static Slice key(int number) {

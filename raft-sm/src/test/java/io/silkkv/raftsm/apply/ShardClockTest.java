@@ -6,7 +6,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.RoutedCommand;
 import io.silkkv.raftsm.command.TimeStamp;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.command.WallOrigins;
@@ -121,7 +121,7 @@ class ShardClockTest {
         .hasSize(2 * EntryCodec.encodedBytes(stamp));
     byte[] entry =
         EntryCodec.entry(
-            2, new LogEntry.Commands(0, 0, List.of(new ShardCommand(2, stamp))), List.of(encoded));
+            2, new LogEntry.Commands(0, 0, List.of(new RoutedCommand(2, stamp))), List.of(encoded));
     assertThat(entry[0]).isEqualTo((byte) 8);
     assertThat(((LogEntry.Commands) EntryCodec.decode(2, entry)).commands().get(0).command().time())
         .isEqualTo(stamp.time());

@@ -6,29 +6,29 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
 import io.silkkv.raftsm.command.CommandResult.Counted;
-import io.silkkv.raftsm.command.CommandResult.Crowded;
 import io.silkkv.raftsm.command.CommandResult.Ended;
 import io.silkkv.raftsm.command.CommandResult.Locked;
 import io.silkkv.raftsm.command.CommandResult.Moved;
 import io.silkkv.raftsm.command.CommandResult.Prepared;
 import io.silkkv.raftsm.command.CommandResult.Refused;
 import io.silkkv.raftsm.command.CommandResult.Repeated;
+import io.silkkv.raftsm.command.CommandResult.TooManyIntents;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardEntry;
-import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.command.TimeStamp;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.TransactionStep.Abort;
 import io.silkkv.raftsm.command.TransactionStep.Commit;
@@ -54,11 +54,11 @@ import org.junit.jupiter.api.Test;
 class StepApplierTest {
   private static final CommandResult YES = new Prepared(Map.of());
   private static final CommandResult LOCKED = new Locked();
-  private static final Attempt FIRST = new Attempt(1, 10, 0);
-  private static final Attempt SECOND = new Attempt(1, 11, 0);
+  private static final TransactionAttempt FIRST = new TransactionAttempt(1, 10, 0);
+  private static final TransactionAttempt SECOND = new TransactionAttempt(1, 11, 0);
   private static final SessionStamp CALL = new SessionStamp(new UUID(1, 1), 1, 1);
-  private static final List<Span> SPANS =
-      List.of(new Span(key("b"), key("f")), new Span(key("p"), key("t")));
+  private static final List<PartSpan> SPANS =
+      List.of(new PartSpan(key("b"), key("f")), new PartSpan(key("p"), key("t")));
 
   private final Shard shard = new Shard(new byte[0]);
 
@@ -136,18 +136,18 @@ class StepApplierTest {
 
     assertThat(later.apply(prepare(FIRST, 0, put("b", "1")))).isEqualTo(new Refused(10));
     assertThat(later.apply(prepare(SECOND, 0, put("b", "1")))).isEqualTo(YES);
-    assertThat(later.apply(prepare(new Attempt(2, 1, 0), 0, put("c", "1")))).isEqualTo(YES);
+    assertThat(later.apply(prepare(new TransactionAttempt(2, 1, 0), 0, put("c", "1")))).isEqualTo(YES);
   }
 
   @Test
   void floorsOfManyCoordinatorsAreBoundedAndNoneSinks() {
     for (int node = 1; node <= 1000; node++) {
-      shard.apply(inquire(new Attempt(node, node, 0), 0));
+      shard.apply(inquire(new TransactionAttempt(node, node, 0), 0));
     }
 
     assertThat(shard.state.encode().length).isLessThan(3000);
     assertThat(
-            new Shard(shard.state.encode()).apply(prepare(new Attempt(1, 1, 0), 0, put("b", "1"))))
+            new Shard(shard.state.encode()).apply(prepare(new TransactionAttempt(1, 1, 0), 0, put("b", "1"))))
         .isInstanceOf(Refused.class);
   }
 
@@ -180,7 +180,7 @@ class StepApplierTest {
 
     assertThat(shard.apply(record)).isEqualTo(LOCKED);
     assertThat(shard.applyAll(step(new Abort(FIRST, key("b"), null)), record)).endsWith(failure);
-    assertThat(shard.apply(prepare(new Attempt(2, 1, 0), 0, CALL, List.of(), put("b", "1"))))
+    assertThat(shard.apply(prepare(new TransactionAttempt(2, 1, 0), 0, CALL, List.of(), put("b", "1"))))
         .isEqualTo(new Repeated(failure));
     assertThat(committing.applyAll(commit(FIRST, "b"), record)).endsWith(new Applied(0));
   }
@@ -210,7 +210,7 @@ class StepApplierTest {
             shard.applyAll(
                 inquire(SECOND, 1),
                 commit(FIRST, "d"),
-                prepare(new Attempt(2, 1, 0), 0, put("c", "4"))))
+                prepare(new TransactionAttempt(2, 1, 0), 0, put("c", "4"))))
         .containsOnly(new Moved());
     shard.apply(commit(FIRST, "b"));
     right.apply(commit(FIRST, "d"));
@@ -315,12 +315,12 @@ class StepApplierTest {
   void aShardHoldsABoundedAmountOfVotes() {
     String large = "x".repeat(1 << 20);
     for (int i = 0; i < 4; i++) {
-      assertThat(shard.apply(prepare(new Attempt(2, 1 + i, 0), 0, put("c" + i, large))))
+      assertThat(shard.apply(prepare(new TransactionAttempt(2, 1 + i, 0), 0, put("c" + i, large))))
           .isEqualTo(YES);
     }
 
-    assertThat(shard.apply(prepare(FIRST, 0, put("b", "1")))).isEqualTo(new Crowded());
-    assertThat(shard.applyAll(commit(new Attempt(2, 1, 0), "b"), prepare(FIRST, 0, put("b", "1"))))
+    assertThat(shard.apply(prepare(FIRST, 0, put("b", "1")))).isEqualTo(new TooManyIntents());
+    assertThat(shard.applyAll(commit(new TransactionAttempt(2, 1, 0), "b"), prepare(FIRST, 0, put("b", "1"))))
         .endsWith(YES);
   }
 
@@ -337,8 +337,8 @@ class StepApplierTest {
             shard.applyAll(
                 deciding(FIRST, CALL, 5),
                 deciding(SECOND, null, 2),
-                deciding(new Attempt(2, 1, 0), null, Long.MAX_VALUE),
-                deciding(new Attempt(2, 2, 0), CALL, 5)))
+                deciding(new TransactionAttempt(2, 1, 0), null, Long.MAX_VALUE),
+                deciding(new TransactionAttempt(2, 2, 0), CALL, 5)))
         .containsExactly(
             new Prepared(Map.of(0, 5L)),
             new Prepared(Map.of(0, 7L)),
@@ -357,7 +357,7 @@ class StepApplierTest {
   void aDecidingVoteRespectsFloorsAndLocks() {
     shard.apply(inquire(FIRST, 0));
     assertThat(shard.apply(deciding(FIRST, null, 1))).isEqualTo(new Refused(10));
-    shard.apply(prepare(new Attempt(2, 1, 0), 0, null, List.of(absent("b"))));
+    shard.apply(prepare(new TransactionAttempt(2, 1, 0), 0, null, List.of(absent("b"))));
     assertThat(shard.apply(deciding(SECOND, null, 1))).isEqualTo(LOCKED);
     assertThat(shard.keys()).isEmpty();
   }
@@ -418,9 +418,9 @@ class StepApplierTest {
     List<CommandResult> votes = new ArrayList<>();
     for (int i = 1; i <= 5; i++) {
       shard.apply(write(put("c" + i, "x".repeat(2 << 20))));
-      votes.add(shard.apply(budgeted(new Attempt(2, i, 0), new Update.Touch(key("c" + i), 9))));
+      votes.add(shard.apply(budgeted(new TransactionAttempt(2, i, 0), new Update.Touch(key("c" + i), 9))));
     }
-    assertThat(votes).containsExactly(YES, YES, YES, YES, new Crowded());
+    assertThat(votes).containsExactly(YES, YES, YES, YES, new TooManyIntents());
   }
 
   @Test
@@ -509,12 +509,12 @@ class StepApplierTest {
     return write().as(step);
   }
 
-  private static Command prepare(Attempt attempt, int part, Update... updates) {
+  private static Command prepare(TransactionAttempt attempt, int part, Update... updates) {
     return prepare(attempt, part, null, List.of(), updates);
   }
 
   private static Command prepare(
-      Attempt attempt,
+      TransactionAttempt attempt,
       int part,
       @Nullable SessionStamp session,
       List<Condition> conditions,
@@ -523,20 +523,20 @@ class StepApplierTest {
         .as(new Prepare(attempt, SPANS, part, 0, List.of(), Prepare.Mode.CAPPED));
   }
 
-  private static Command budgeted(Attempt attempt, Update... updates) {
+  private static Command budgeted(TransactionAttempt attempt, Update... updates) {
     return write(updates).as(new Prepare(attempt, SPANS, 0, 0, List.of(), Prepare.Mode.BUDGETED));
   }
 
-  private static Command deciding(Attempt attempt, @Nullable SessionStamp session, long delta) {
+  private static Command deciding(TransactionAttempt attempt, @Nullable SessionStamp session, long delta) {
     return Command.updating(session, List.of(), List.of(new Update.Increment(key("b"), delta, 0)))
         .as(new Prepare(attempt, SPANS, 0, 1, List.of(), Prepare.Mode.DECIDING));
   }
 
-  private static Command inquire(Attempt attempt, int part) {
+  private static Command inquire(TransactionAttempt attempt, int part) {
     return step(new Inquire(attempt, part, SPANS.get(part).first()));
   }
 
-  private static Command commit(Attempt attempt, String key) {
+  private static Command commit(TransactionAttempt attempt, String key) {
     return step(new Commit(attempt, key(key), List.of()));
   }
 

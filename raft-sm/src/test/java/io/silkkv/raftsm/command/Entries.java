@@ -13,7 +13,7 @@ public final class Entries {
     return new LogEntry.Commands(
         millis,
         sessionBytes,
-        commands.stream().map(command -> new ShardCommand(shardId, command)).toList());
+        commands.stream().map(command -> new RoutedCommand(shardId, command)).toList());
   }
 
   public static byte[] encode(long millis, long sessionBytes, List<Command> commands) {
@@ -31,6 +31,6 @@ public final class Entries {
   }
 
   public static List<Command> commands(LogEntry entry) {
-    return ((LogEntry.Commands) entry).commands().stream().map(ShardCommand::command).toList();
+    return ((LogEntry.Commands) entry).commands().stream().map(RoutedCommand::command).toList();
   }
 }

@@ -129,7 +129,7 @@ class EntryCodecTest {
             new LogEntry.Commands(
                 1,
                 5,
-                List.of(new ShardCommand(300, write), new ShardCommand(Entries.GROUP, close))));
+                List.of(new RoutedCommand(300, write), new RoutedCommand(Entries.GROUP, close))));
 
     assertThat(HexFormat.of().formatHex(entry))
         .isEqualTo(
@@ -140,7 +140,7 @@ class EntryCodecTest {
                 + "0600000000000000010000000000000002"
                 + HexFormat.of().toHexDigits(crcOf(entry)));
     var decoded = (LogEntry.Commands) EntryCodec.decode(99, entry);
-    assertThat(decoded.commands()).extracting(ShardCommand::shardId).containsExactly(300L, 7L);
+    assertThat(decoded.commands()).extracting(RoutedCommand::shardId).containsExactly(300L, 7L);
     assertThat(Entries.encode(decoded)).isEqualTo(entry);
     assertEveryPrefixIsCorrupt(entry);
   }
@@ -149,13 +149,13 @@ class EntryCodecTest {
   void theFormatOfAShardSetChangeDoesNotChange() {
     Slice m = Slice.utf8("m");
     Slice z = Slice.utf8("z");
-    assertFormat(new RosterChange.Found(List.of()), "0100");
-    assertFormat(new RosterChange.Found(List.of(7L, 300L)), "010207ac02");
-    assertFormat(new RosterChange.Divide(7, new Split(8, m, z)), "020708016d017a");
-    assertFormat(new RosterChange.Merge(7, 8, 9, Slice.EMPTY, m, z), "0307080900016d017a");
-    assertFormat(new RosterChange.Release(7, 300), "0407ac02");
-    assertFormat(new RosterChange.Adopt(7, 3, 300), "050703ac02");
-    assertFormat(new RosterChange.Drop(7), "0607");
+    assertFormat(new ShardSetChange.Found(List.of()), "0100");
+    assertFormat(new ShardSetChange.Found(List.of(7L, 300L)), "010207ac02");
+    assertFormat(new ShardSetChange.SplitShard(7, new Split(8, m, z)), "020708016d017a");
+    assertFormat(new ShardSetChange.Merge(7, 8, 9, Slice.EMPTY, m, z), "0307080900016d017a");
+    assertFormat(new ShardSetChange.Release(7, 300), "0407ac02");
+    assertFormat(new ShardSetChange.Adopt(7, 3, 300), "050703ac02");
+    assertFormat(new ShardSetChange.Drop(7), "0607");
   }
 
   @Test
@@ -164,7 +164,7 @@ class EntryCodecTest {
     assertCorrupt(HexFormat.of().parseHex("05010209040700"));
   }
 
-  private static void assertFormat(RosterChange change, String hex) {
+  private static void assertFormat(ShardSetChange change, String hex) {
     var entry = new LogEntry.Change(1, 2, 9, change);
     byte[] bytes = EntryCodec.entry(entry);
     assertThat(HexFormat.of().formatHex(bytes))

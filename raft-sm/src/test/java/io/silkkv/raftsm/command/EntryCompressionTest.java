@@ -27,7 +27,7 @@ class EntryCompressionTest {
     }
     var put =
         new Command(null, List.of(), new WriteBatch().put(Slice.utf8("k"), Slice.wrap(value)));
-    return encode(new LogEntry.Commands(5, 6, List.of(new ShardCommand(7, put))));
+    return encode(new LogEntry.Commands(5, 6, List.of(new RoutedCommand(7, put))));
   }
 
   private static byte[] encode(LogEntry entry) {

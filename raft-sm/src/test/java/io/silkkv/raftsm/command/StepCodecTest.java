@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class StepCodecTest {
   private static final HexFormat HEX = HexFormat.of();
-  private static final Attempt ATTEMPT = new Attempt(-1, 300, 2);
+  private static final TransactionAttempt ATTEMPT = new TransactionAttempt(-1, 300, 2);
   private static final String ATTEMPT_HEX = "ffffffffffffffff" + "ac02" + "0000000000000002";
   private static final Slice A = Slice.utf8("a");
   private static final Slice B = Slice.utf8("b");
@@ -31,14 +31,14 @@ class StepCodecTest {
     assertFormat(
         new Prepare(
             ATTEMPT,
-            List.of(new Span(A, B), new Span(Z, Z)),
+            List.of(new PartSpan(A, B), new PartSpan(Z, Z)),
             1,
             5,
             List.of(Z),
             Prepare.Mode.CAPPED),
         "01" + ATTEMPT_HEX + "02" + "01610162" + "017a00" + "01" + "0000000000000005" + "01017a");
     String vote = ATTEMPT_HEX + "01" + "016100" + "00" + "0000000000000001" + "00";
-    List<Span> spans = List.of(new Span(A, A));
+    List<PartSpan> spans = List.of(new PartSpan(A, A));
     assertFormat(new Prepare(ATTEMPT, spans, 0, 1, List.of(), Prepare.Mode.BUDGETED), "07" + vote);
     assertFormat(new Prepare(ATTEMPT, spans, 0, 1, List.of(), Prepare.Mode.DECIDING), "08" + vote);
     assertFormat(new Inquire(ATTEMPT, 63, A), "02" + ATTEMPT_HEX + "3f" + "0161");
@@ -53,8 +53,8 @@ class StepCodecTest {
 
   @Test
   void theFormatsOfLevelNineDoNotChange() {
-    Span range = Span.before(B, Stretch.BEHIND_ALL_KEYS);
-    List<Span> spans = List.of(new Span(A, A), new Span(A, A), range);
+    PartSpan range = PartSpan.before(B, KeyInterval.BEHIND_ALL_KEYS);
+    List<PartSpan> spans = List.of(new PartSpan(A, A), new PartSpan(A, A), range);
     assertFormat(
         new Prepare(ATTEMPT, spans, 2, 0, List.of(), Prepare.Mode.BUDGETED)
             .rooted()
@@ -88,14 +88,14 @@ class StepCodecTest {
     Command delete = Command.of(new WriteBatch().deleteRange(A, B));
     Command touch = Command.updating(null, List.of(), List.of(new Update.Touch(A, 1)));
     var part =
-        new Prepare(ATTEMPT, List.of(new Span(A, Z)), 0, 0, List.of(), Prepare.Mode.BUDGETED);
+        new Prepare(ATTEMPT, List.of(new PartSpan(A, Z)), 0, 0, List.of(), Prepare.Mode.BUDGETED);
 
     for (Command command :
         List.of(
             delete.as(part),
             touch.reportingTouches(),
             touch.as(part.placed(List.of(3))),
-            delete.when(List.of(new Condition.NoneNewer(A, Stretch.BEHIND_ALL_KEYS, 300))))) {
+            delete.when(List.of(new Condition.NoneNewer(A, KeyInterval.BEHIND_ALL_KEYS, 300))))) {
       assertThat(Entries.encode(1, 0, List.of(command, touch))[0]).isEqualTo((byte) 10);
       assertThat(EntryCodec.encodedBytes(command))
           .isEqualTo(EntryCodec.encode(command).length)

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.Members;
-import io.silkkv.raftsm.ReplicaEvent;
-import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.repair.GroupFetch;
 import io.silkkv.raftsm.repair.GroupRepair;
+import io.silkkv.raftsm.status.ReplicaEvent;
+import io.silkkv.raftsm.status.ReplicaListener;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ class CatchUpTest {
 
   @Test
   void eachShardIsCopiedOnceUnderLoadAndTheLogIsKeptOnlyForTheOneOnItsWay() throws IOException {
-    assertThat(group.roster().index()).isEqualTo(history.leader.group(2).roster().index());
+    assertThat(group.shardSet().index()).isEqualTo(history.leader.group(2).shardSet().index());
     assertThat(group.isIntact()).isFalse();
     List<Long> kept = new ArrayList<>();
     node.duringCopy =
@@ -132,7 +132,7 @@ class CatchUpTest {
         shardId -> {
           throw new IOException("not yet");
         };
-    long installed = group.roster().index();
+    long installed = group.shardSet().index();
 
     write();
     tick(20);
@@ -142,7 +142,7 @@ class CatchUpTest {
     node.silent.clear();
     tick(20);
     group.snapshot();
-    assertThat(group.snapshots().durable().index()).isEqualTo(group.roster().index());
+    assertThat(group.snapshots().durable().index()).isEqualTo(group.shardSet().index());
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
@@ -39,7 +39,7 @@ class HandoverTest {
 
   @Test
   void theReleaseBeginsNoFlush() throws IOException {
-    history.append(2, new LogEntry.Change(0, 0, 100, new RosterChange.Release(4, 100)));
+    history.append(2, new LogEntry.Change(0, 0, 100, new ShardSetChange.Release(4, 100)));
     node.tick();
 
     assertThat(node.stores.find(4).engine().stats().waitingMemtables()).isZero();
@@ -47,7 +47,7 @@ class HandoverTest {
 
   @Test
   void noStepWaitsForTheFlushButTheOldLogStaysUntilItEnds() throws IOException {
-    long put = node.group(2).roster().index();
+    long put = node.group(2).shardSet().index();
 
     history.handOver(30);
     history.put(30);
@@ -59,7 +59,7 @@ class HandoverTest {
         .until(
             () -> {
               node.settle();
-              return node.group(2).snapshots().durable().index() == node.group(2).roster().index();
+              return node.group(2).snapshots().durable().index() == node.group(2).shardSet().index();
             });
   }
 }

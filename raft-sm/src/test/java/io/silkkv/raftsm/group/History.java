@@ -12,9 +12,9 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.RoutedCommand;
 import io.silkkv.raftsm.command.SessionStamp;
-import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.shard.TestTable;
 import java.io.IOException;
@@ -63,8 +63,8 @@ final class History implements AutoCloseable {
     owners.put(KEYS / 2, new Owner(4, 2));
     append(2, new LogEntry.Blank());
     put(1);
-    change(2, new RosterChange.Found(List.of(2L, 4L)));
-    change(3, new RosterChange.Found(List.of()));
+    change(2, new ShardSetChange.Found(List.of(2L, 4L)));
+    change(3, new ShardSetChange.Found(List.of()));
   }
 
   Owner owner(int key) {
@@ -87,7 +87,7 @@ final class History implements AutoCloseable {
               List.of(),
               new WriteBatch().put(key(key), Slice.utf8("v" + writes.size())));
       var entry =
-          new LogEntry.Commands(0, 0, List.of(new ShardCommand(owner(key).shardId(), command)));
+          new LogEntry.Commands(0, 0, List.of(new RoutedCommand(owner(key).shardId(), command)));
       long version = ((CommandResult.Applied) append(owner(key).group(), entry).get(0)).version();
       assertThat(writes)
           .as("versions of a key grow")
@@ -151,17 +151,17 @@ final class History implements AutoCloseable {
   }
 
   /** What {@link #split} would log now. */
-  RosterChange.Divide splitAt(int at) {
-    return new RosterChange.Divide(owner(at).shardId(), new Split(nextId, key(at), end(at)));
+  ShardSetChange.SplitShard splitAt(int at) {
+    return new ShardSetChange.SplitShard(owner(at).shardId(), new Split(nextId, key(at), end(at)));
   }
 
   void prepareSplit(int at, SimulatedNode.Meanwhile meanwhile) throws IOException {
     leader.prepare(owner(at).group(), splitAt(at), nextId, meanwhile);
   }
 
-  private RosterChange.Merge mergeAt(int at) {
+  private ShardSetChange.Merge mergeAt(int at) {
     int start = owners.lowerKey(at);
-    return new RosterChange.Merge(
+    return new ShardSetChange.Merge(
         owner(start).shardId(), owner(at).shardId(), nextId, key(start), key(at), end(at));
   }
 
@@ -195,12 +195,12 @@ final class History implements AutoCloseable {
   void handOver(int key) throws IOException {
     Owner from = owner(key);
     Owner to = new Owner(from.shardId(), 5 - from.group());
-    change(from.group(), new RosterChange.Release(from.shardId(), mapVersion + 1));
+    change(from.group(), new ShardSetChange.Release(from.shardId(), mapVersion + 1));
     assertThat(leader.group(from.group()).serves(from.shardId())).isFalse();
-    Position last = leader.group(from.group()).roster().entry(from.shardId()).last();
-    change(to.group(), new RosterChange.Adopt(from.shardId(), last.term(), last.index()));
+    Position last = leader.group(from.group()).shardSet().entry(from.shardId()).last();
+    change(to.group(), new ShardSetChange.Adopt(from.shardId(), last.term(), last.index()));
     owners.put(owners.floorKey(key), to);
-    change(from.group(), new RosterChange.Drop(from.shardId()));
+    change(from.group(), new ShardSetChange.Drop(from.shardId()));
   }
 
   void goOn(RandomGenerator random, int steps) throws IOException {
@@ -218,7 +218,7 @@ final class History implements AutoCloseable {
     }
   }
 
-  private void change(long group, RosterChange change) throws IOException {
+  private void change(long group, ShardSetChange change) throws IOException {
     assertThat(append(group, new LogEntry.Change(0, 0, ++mapVersion, change)))
         .containsExactly(new CommandResult.Applied(0));
   }
@@ -245,8 +245,8 @@ final class History implements AutoCloseable {
       Owner owner = owner(write.key());
       GroupState group = node.group(owner.group());
       var retry =
-          new LogEntry.Commands(0, 0, List.of(new ShardCommand(owner.shardId(), write.command())));
-      assertThat(group.apply(retry, group.roster().position().plus(new Position(0, 1)), 0, false))
+          new LogEntry.Commands(0, 0, List.of(new RoutedCommand(owner.shardId(), write.command())));
+      assertThat(group.apply(retry, group.shardSet().position().plus(new Position(0, 1)), 0, false))
           .containsExactly(new CommandResult.Applied(write.version()));
     }
   }
@@ -254,7 +254,7 @@ final class History implements AutoCloseable {
   private static List<String> served(SimulatedNode node) {
     List<String> found = new ArrayList<>();
     for (long group : SimulatedNode.GROUPS) {
-      for (ShardSetEntry listed : node.group(group).roster().entries()) {
+      for (ShardSetEntry listed : node.group(group).shardSet().entries()) {
         assertThat(node.group(group).serves(listed.shardId()))
             .as("group %d serves %s", group, listed)
             .isTrue();

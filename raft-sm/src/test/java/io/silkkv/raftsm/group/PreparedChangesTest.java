@@ -11,7 +11,7 @@ import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.prepare.Preparations;
 import io.silkkv.raftsm.shard.EarlyMarker;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -394,7 +394,7 @@ class PreparedChangesTest {
       SimulatedNode leader = history.leader;
       leader.peer = follower;
       leader.member.leads = true;
-      RosterChange.Divide divide = history.splitAt(10);
+      ShardSetChange.SplitShard divide = history.splitAt(10);
       history.prepareSplit(10, () -> {});
       Preparations preparations = leader.preparations(2);
       assertThat(preparations.prepare(divide, () -> {})).isFalse();

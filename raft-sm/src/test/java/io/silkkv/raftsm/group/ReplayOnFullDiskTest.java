@@ -71,7 +71,7 @@ class ReplayOnFullDiskTest {
     history.put(2, 8);
     history.tables.get(0).stage(node.stores.staged());
     // The source group drops a shard only once a majority holds it, which this replica is alone.
-    while (node.group(2).roster().index() + 2 < history.logs.get(2L).size()) {
+    while (node.group(2).shardSet().index() + 2 < history.logs.get(2L).size()) {
       node.applyNext(2);
     }
     while (node.lags(3)) {

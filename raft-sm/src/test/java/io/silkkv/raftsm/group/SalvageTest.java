@@ -4,23 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.EngineMerge;
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.engine.options.EngineSettings;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.RosterChange;
-import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.RoutedCommand;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.ratis.log.LogFiles;
 import io.silkkv.raftsm.recover.RecoveryFiles;
@@ -122,12 +122,12 @@ class SalvageTest {
     write(
         2,
         List.of(
-            change(new RosterChange.Found(List.of(2L))), put("a"), put("b"), put("c"), put("d")));
+            change(new ShardSetChange.Found(List.of(2L))), put("a"), put("b"), put("c"), put("d")));
     write(
         3,
         List.of(
-            change(new RosterChange.Found(List.of())),
-            change(new RosterChange.Adopt(2, 41, 3)),
+            change(new ShardSetChange.Found(List.of())),
+            change(new ShardSetChange.Adopt(2, 41, 3)),
             put("e")));
 
     assertThat(survey().getCopiesList())
@@ -141,11 +141,11 @@ class SalvageTest {
     write(
         2,
         List.of(
-            change(new RosterChange.Found(List.of(2L))),
+            change(new ShardSetChange.Found(List.of(2L))),
             put("a"),
             new LogEntry.Ingestion(0, 0, 2, TestTable.of(0, "v", "b").ingest(), true),
             put("x"),
-            change(new RosterChange.Divide(2, new Split(3, Slice.utf8("m"), Slice.utf8("z"))))));
+            change(new ShardSetChange.SplitShard(2, new Split(3, Slice.utf8("m"), Slice.utf8("z"))))));
 
     assertThat(survey().getCopiesList())
         .extracting(ShardCopy::getMissingTable)
@@ -187,7 +187,7 @@ class SalvageTest {
   @Test
   void theEarlyChildOfASplitCountsOnlyOnceTheLogHasTheSplit() throws IOException {
     List<LogEntry> log =
-        new ArrayList<>(List.of(change(new RosterChange.Found(List.of(2L))), put("a"), put("x")));
+        new ArrayList<>(List.of(change(new ShardSetChange.Found(List.of(2L))), put("a"), put("x")));
     write(2, log);
     survey();
     Files.createDirectories(dir.resolve("shards/5"));
@@ -199,14 +199,14 @@ class SalvageTest {
     assertThat(found.getCopiesList()).extracting(ShardCopy::getShardId).containsExactly(2L);
     assertThat(found.getWarningsList()).anyMatch(line -> line.startsWith("shard 5 is left out"));
 
-    log.add(change(new RosterChange.Divide(2, new Split(5, Slice.utf8("m"), Slice.utf8("z")))));
+    log.add(change(new ShardSetChange.SplitShard(2, new Split(5, Slice.utf8("m"), Slice.utf8("z")))));
     write(2, log);
     assertThat(survey().getCopiesList()).extracting(ShardCopy::getSequence).containsExactly(4L, 4L);
   }
 
   @Test
   void aMergeThatWasOnlyPreparedIsLeftOut() throws IOException {
-    write(2, List.of(change(new RosterChange.Found(List.of(2L))), put("a"), put("x")));
+    write(2, List.of(change(new ShardSetChange.Found(List.of(2L))), put("a"), put("x")));
     survey();
     Files.createDirectories(dir.resolve("shards/5"));
     try (EngineResources resources =
@@ -238,7 +238,7 @@ class SalvageTest {
     }
   }
 
-  private static LogEntry change(RosterChange change) {
+  private static LogEntry change(ShardSetChange change) {
     return new LogEntry.Change(0, 0, 1, change);
   }
 
@@ -248,7 +248,7 @@ class SalvageTest {
   }
 
   private static LogEntry entry(Command command) {
-    return new LogEntry.Commands(0, 0, List.of(new ShardCommand(2, command)));
+    return new LogEntry.Commands(0, 0, List.of(new RoutedCommand(2, command)));
   }
 
   private void write(long group, List<LogEntry> log) throws IOException {

@@ -11,7 +11,7 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.RoutedCommand;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -51,7 +51,7 @@ class ShardSetTest {
       history.split(10);
       history.handOver(10);
       Command put = Command.of(new WriteBatch().put(Slice.utf8("k"), Slice.utf8("v")));
-      var commands = Stream.of(4L, 2L, 5L, 4L).map(id -> new ShardCommand(id, put)).toList();
+      var commands = Stream.of(4L, 2L, 5L, 4L).map(id -> new RoutedCommand(id, put)).toList();
 
       assertThat(history.append(2, new LogEntry.Commands(0, 0, commands)))
           .containsExactly(
@@ -66,11 +66,11 @@ class ShardSetTest {
   void itsBytesComeBackIntactOrNotAtAll() throws IOException {
     try (History history = new History(new MemFileSystem())) {
       history.goOn(seeded.random(), 30);
-      ShardSet roster = history.leader.group(2).roster();
-      byte[] bytes = roster.encode();
+      ShardSet shardSet = history.leader.group(2).shardSet();
+      byte[] bytes = shardSet.encode();
 
       assertThat(ShardSet.decode(2, bytes).entries())
-          .containsExactlyInAnyOrderElementsOf(roster.entries());
+          .containsExactlyInAnyOrderElementsOf(shardSet.entries());
       assertThat(ShardSet.decode(2, bytes).encode()).isEqualTo(bytes);
       assertThatThrownBy(() -> ShardSet.decode(3, bytes)).hasMessageContaining("group 3");
       for (int i = 0; i < bytes.length; i++) {

@@ -1,19 +1,19 @@
 package io.silkkv.raftsm.group;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.io.WritableFile;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.engine.options.EngineSettings;
 import io.silkkv.raftsm.Members;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardSetChange;
 import io.silkkv.raftsm.prepare.Preparations;
 import io.silkkv.raftsm.repair.PeerCopies;
 import io.silkkv.raftsm.shard.LsmOpener;
@@ -99,7 +99,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
           group,
           new GroupState(
               start,
-              start.roster().index(),
+              start.shardSet().index(),
               index -> kept(group, index),
               this,
               new GroupState.Setup(
@@ -107,7 +107,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
                   () -> entryLimit,
                   Runnable::run,
                   Runnable::run,
-                  new ReadAhead.Readers(Runnable::run, 2),
+                  new ApplyReadAhead.Readers(Runnable::run, 2),
                   nanos::get)));
       preparations.put(
           group, new Preparations(group(group), stores, member, this, steps::add, nanos::get));
@@ -139,7 +139,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   }
 
   /** Prepares a change to its end, and does something else before each step. */
-  void prepare(long group, RosterChange change, long newShardId, Meanwhile meanwhile)
+  void prepare(long group, ShardSetChange change, long newShardId, Meanwhile meanwhile)
       throws IOException {
     Preparations own = preparations(group);
     while (!own.prepare(change, () -> {}) && !own.prepared().contains(newShardId)) {
@@ -155,13 +155,13 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
 
   private void prepareNextChange(long group) throws IOException {
     List<LogEntry> log = logs.get(group);
-    for (LogEntry entry : log.subList((int) group(group).roster().index() + 1, log.size())) {
+    for (LogEntry entry : log.subList((int) group(group).shardSet().index() + 1, log.size())) {
       if (entry instanceof LogEntry.Change change
-          && change.change() instanceof RosterChange.Divide divide) {
+          && change.change() instanceof ShardSetChange.SplitShard divide) {
         prepare(group, divide, divide.split().newShardId(), () -> {});
         return;
       } else if (entry instanceof LogEntry.Change change
-          && change.change() instanceof RosterChange.Merge merge) {
+          && change.change() instanceof ShardSetChange.Merge merge) {
         prepare(group, merge, merge.newShardId(), () -> {});
         return;
       }
@@ -169,12 +169,12 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   }
 
   boolean lags(long group) {
-    return group(group).roster().index() + 1 < logs.get(group).size();
+    return group(group).shardSet().index() + 1 < logs.get(group).size();
   }
 
   @CanIgnoreReturnValue
   List<CommandResult> applyNext(long group) throws IOException {
-    long index = group(group).roster().index() + 1;
+    long index = group(group).shardSet().index() + 1;
     LogTail.Entry entry = kept(group, index);
     return group(group)
         .apply(entry.content(), new Position(entry.term(), index), entryBytes, false);
@@ -210,7 +210,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     preparations.values().forEach(Preparations::tick);
     for (GroupState group : groups.values()) {
       group
-          .roster()
+          .shardSet()
           .entries()
           .forEach(listed -> stores.find(listed.shardId()).flushes().flush().join());
       while (group.snapshots().isHeldBefore(Long.MAX_VALUE)) {
@@ -243,14 +243,14 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   }
 
   @Override
-  public ShardSet roster(long group, String peerId, long minIndex) {
+  public ShardSet shardSet(long group, String peerId, long minIndex) {
     return ShardSet.decode(group, peer.group(group).offer(minIndex).encode());
   }
 
   @Override
   public CompletableFuture<ReplicaProgress> progress(long group, String peerId) {
     GroupState there = peer.group(group);
-    long index = there.roster().index();
+    long index = there.shardSet().index();
     return silent.contains(peerId)
         ? CompletableFuture.failedFuture(new IOException(peerId + " is silent"))
         : CompletableFuture.completedFuture(

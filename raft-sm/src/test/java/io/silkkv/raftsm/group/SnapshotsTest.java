@@ -33,7 +33,7 @@ class SnapshotsTest {
   @Test
   void theLogStaysFromTheOldestEntryThatAShardHasNotFlushed() throws IOException {
     history.put(1, 1);
-    long before = node.group(2).roster().index();
+    long before = node.group(2).shardSet().index();
     history.put(30, 1, 1);
 
     assertThat(snapshotAfterFlushOf(2)).isEqualTo(before);
@@ -44,7 +44,7 @@ class SnapshotsTest {
   void anIdleShardHoldsNothingBack() throws IOException {
     history.put(1, 1);
 
-    assertThat(snapshotAfterFlushOf(2)).isEqualTo(node.group(2).roster().index());
+    assertThat(snapshotAfterFlushOf(2)).isEqualTo(node.group(2).shardSet().index());
     assertThat(node.group(2).snapshots().unflushedBytes()).isZero();
   }
 
@@ -69,7 +69,7 @@ class SnapshotsTest {
     history.put(1);
 
     assertThat(group.snapshots().overdue()).extracting(ReplicaStore::shardId).containsExactly(2L);
-    assertThat(snapshotAfterFlushOf(2)).isEqualTo(group.roster().index());
+    assertThat(snapshotAfterFlushOf(2)).isEqualTo(group.shardSet().index());
     assertThat(group.snapshots().unflushedBytes()).isZero();
   }
 

@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
-import io.silkkv.raftsm.EntryTimes;
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.ProposalException.Reason;
-import io.silkkv.raftsm.ProposalOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.RoutedCommand;
+import io.silkkv.raftsm.options.ProposalOptions;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -91,7 +89,7 @@ abstract class BatcherFixture {
 
   /** For a {@link LaneState}, which only counts them. */
   static List<QueuedCommand> queued(int count) {
-    var command = new ShardCommand(7, command("k", 0));
+    var command = new RoutedCommand(7, command("k", 0));
     return Collections.nCopies(count, new QueuedCommand(command, new byte[0], null, null, 0));
   }
 

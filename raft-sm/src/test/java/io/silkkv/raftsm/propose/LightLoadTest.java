@@ -3,11 +3,10 @@ package io.silkkv.raftsm.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Slice;
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.ProposalOptions;
-import io.silkkv.raftsm.command.Attempt;
-import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.PartSpan;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep;
+import io.silkkv.raftsm.options.ProposalOptions;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -18,7 +17,7 @@ class LightLoadTest extends BatcherFixture {
   private static final ProposalOptions WAITING =
       new ProposalOptions(4, 1, ALL_SMALL, 1_000, 3_000, 20, 6_000, 8_000, 7);
 
-  private static final Attempt ATTEMPT = new Attempt(1, 1, 1);
+  private static final TransactionAttempt ATTEMPT = new TransactionAttempt(1, 1, 1);
 
   private final ProposalBatcher waiting = batcher(WAITING, log::add);
 
@@ -150,7 +149,7 @@ class LightLoadTest extends BatcherFixture {
   /** Leaves both in one entry, as one iteration of an event loop does. */
   private void prepareTwo(ProposalBatcher through) {
     propose(through, "1", "2", "3");
-    Span span = new Span(Slice.utf8("a"), Slice.utf8("a"));
+    PartSpan span = new PartSpan(Slice.utf8("a"), Slice.utf8("a"));
     for (int part = 0; part < 2; part++) {
       var unused =
           through.propose(

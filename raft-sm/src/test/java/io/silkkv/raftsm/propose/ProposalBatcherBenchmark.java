@@ -2,12 +2,11 @@ package io.silkkv.raftsm.propose;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
-import io.silkkv.raftsm.EntryTimes;
-import io.silkkv.raftsm.ProposalOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.Entries;
+import io.silkkv.raftsm.options.ProposalOptions;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.concurrent.ArrayBlockingQueue;

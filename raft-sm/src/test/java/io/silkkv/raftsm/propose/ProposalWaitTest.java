@@ -2,9 +2,9 @@ package io.silkkv.raftsm.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.raftsm.ProposalException.Reason;
-import io.silkkv.raftsm.ProposalOptions;
-import io.silkkv.raftsm.Waits;
+import io.silkkv.raftsm.options.ProposalOptions;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
+import io.silkkv.raftsm.queue.Waits;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.silkkv.raftsm.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.raftsm.ProposalOptions;
+import io.silkkv.raftsm.options.ProposalOptions;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LongSummaryStatistics;

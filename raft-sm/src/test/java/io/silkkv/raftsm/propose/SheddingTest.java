@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
-import io.silkkv.raftsm.Caller;
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.ProposalException.Reason;
-import io.silkkv.raftsm.ProposalOptions;
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep;
+import io.silkkv.raftsm.options.ProposalOptions;
+import io.silkkv.raftsm.propose.ProposalException.Reason;
+import io.silkkv.raftsm.queue.Caller;
 import io.silkkv.raftsm.sim.TestCaller;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,7 +175,7 @@ class SheddingTest extends BatcherFixture {
     TestCaller caller = caller(TIMEOUT);
     Command abort =
         Command.of(new WriteBatch())
-            .as(new TransactionStep.Abort(new Attempt(1, 1, 1), Slice.utf8("a"), null));
+            .as(new TransactionStep.Abort(new TransactionAttempt(1, 1, 1), Slice.utf8("a"), null));
     CompletableFuture<CommandResult> outcome = propose(abort, caller);
     nanos += 10 * TIMEOUT.toNanos();
 

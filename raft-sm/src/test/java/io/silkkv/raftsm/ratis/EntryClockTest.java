@@ -2,7 +2,7 @@ package io.silkkv.raftsm.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.raftsm.EntryTimes;
+import io.silkkv.raftsm.propose.EntryTimes;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
 import java.util.ArrayList;
 import java.util.List;

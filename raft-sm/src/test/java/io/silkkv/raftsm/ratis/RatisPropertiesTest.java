@@ -3,9 +3,9 @@ package io.silkkv.raftsm.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.raftsm.RaftSettings;
-import io.silkkv.raftsm.ReplicaOptions;
 import io.silkkv.raftsm.log.KeptLog;
+import io.silkkv.raftsm.options.RaftSettings;
+import io.silkkv.raftsm.options.ReplicaOptions;
 import io.silkkv.raftsm.ratis.transport.SilkRpcType;
 import java.io.File;
 import java.io.IOException;

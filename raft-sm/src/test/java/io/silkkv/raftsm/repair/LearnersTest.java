@@ -2,8 +2,8 @@ package io.silkkv.raftsm.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.group.GroupMember;
+import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.transfer.ReplicaProgress;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

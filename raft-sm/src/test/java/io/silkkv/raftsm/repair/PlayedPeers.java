@@ -67,7 +67,7 @@ public final class PlayedPeers implements PeerCopies {
 
   /** The question whether the group is founded needs no answer of the test. */
   @Override
-  public ShardSet roster(long group, String peerId, long minIndex) throws IOException {
+  public ShardSet shardSet(long group, String peerId, long minIndex) throws IOException {
     if (minIndex < 0) {
       return ShardSet.solo(group, Position.NONE);
     }

@@ -3,7 +3,6 @@ package io.silkkv.raftsm.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.CheckedDigest;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
@@ -14,6 +13,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.tools.CheckedDigest;
 import io.silkkv.raftsm.apply.FakeEngine;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.apply.SessionTable;
@@ -97,11 +97,11 @@ class ReplicaStoreTest {
   void aPausedStoreTakesItsStepsAfterItResumes() {
     store.steps().pauseAt(0);
     apply(0, 1);
-    assertThat(store.steps().apply(entry(2), new Step(0, 3, 1))).isNull();
+    assertThat(store.steps().apply(entry(2), new ShardStep(0, 3, 1))).isNull();
 
     store.steps().resume();
 
-    assertThat(store.steps().apply(entry(2), new Step(0, 3, 1))).containsExactly(new Applied(2));
+    assertThat(store.steps().apply(entry(2), new ShardStep(0, 3, 1))).containsExactly(new Applied(2));
   }
 
   @Test
@@ -142,10 +142,10 @@ class ReplicaStoreTest {
   void aStepIsTakenOnceAndOnlyAfterTheOneBefore() {
     apply(0, 1);
 
-    assertThat(store.steps().apply(entry(2), new Step(-1, 3, 0))).isNull();
-    assertThat(store.steps().apply(entry(3), new Step(5, 3, 9))).isNull();
-    assertThat(store.steps().apply(entry(2), new Step(0, 3, 5))).containsExactly(new Applied(2));
-    assertThat(store.steps().apply(entry(3), new Step(5, 3, 9))).containsExactly(new Applied(3));
+    assertThat(store.steps().apply(entry(2), new ShardStep(-1, 3, 0))).isNull();
+    assertThat(store.steps().apply(entry(3), new ShardStep(5, 3, 9))).isNull();
+    assertThat(store.steps().apply(entry(2), new ShardStep(0, 3, 5))).containsExactly(new Applied(2));
+    assertThat(store.steps().apply(entry(3), new ShardStep(5, 3, 9))).containsExactly(new Applied(3));
   }
 
   @Test

@@ -1,14 +1,14 @@
 package io.silkkv.raftsm.shard;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.LsmEngine;
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.raftsm.apply.SessionOptions;
+import io.silkkv.raftsm.group.ApplyReadAhead;
 import io.silkkv.raftsm.group.GroupListener;
 import io.silkkv.raftsm.group.GroupState;
-import io.silkkv.raftsm.group.ReadAhead;
 import io.silkkv.raftsm.group.ShardSetFiles;
 import io.silkkv.raftsm.group.StartingShardSet;
 import java.io.IOException;
@@ -67,8 +67,8 @@ public final class Stores {
   }
 
   /** A step of a shard that every entry touches. */
-  public static Step step(long term, long index) {
-    return new Step(index - 1, term, index);
+  public static ShardStep step(long term, long index) {
+    return new ShardStep(index - 1, term, index);
   }
 
   /** Goes on from what its shard has flushed. It keeps no log. */
@@ -78,7 +78,7 @@ public final class Stores {
         StartingShardSet.read(new ShardSetFiles(files, group, List.of()), stores.newClaims());
     return new GroupState(
         start,
-        start.roster().index(),
+        start.shardSet().index(),
         index -> {
           throw new IOException("no log here");
         },
@@ -88,7 +88,7 @@ public final class Stores {
             () -> Long.MAX_VALUE,
             Runnable::run,
             Runnable::run,
-            ReadAhead.Readers.NONE,
+            ApplyReadAhead.Readers.NONE,
             () -> 0));
   }
 }

@@ -9,12 +9,12 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.raftsm.apply.ApplyMemory;
-import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.ShardEntry;
-import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.TimeStamp;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.command.TransactionStep.Commit;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.raftsm.command.Update;
@@ -43,7 +43,7 @@ class TouchMemoryTest {
   @Test
   void touchedValuesCountForTheVoteButTakeNoHeap() {
     try (ReplicaStore store = open(1, ample)) {
-      assertThat(touch(store, 5)).containsExactly(YES, YES, YES, YES, new CommandResult.Crowded());
+      assertThat(touch(store, 5)).containsExactly(YES, YES, YES, YES, new CommandResult.TooManyIntents());
       assertThat(ample.intents().usedBytes()).isBetween(1L, 4000L);
 
       assertThat(apply(store, commit(3))).isInstanceOf(CommandResult.Ended.class);
@@ -85,8 +85,8 @@ class TouchMemoryTest {
       var unused = apply(store, write(new Update.PutFor(key(i), VALUE, 50)));
       var step =
           new Prepare(
-              new Attempt(1, i, 0),
-              List.of(new Span(key(i), key(i))),
+              new TransactionAttempt(1, i, 0),
+              List.of(new PartSpan(key(i), key(i))),
               0,
               0,
               List.of(),
@@ -98,7 +98,7 @@ class TouchMemoryTest {
   }
 
   private static Command commit(int number) {
-    return write().as(new Commit(new Attempt(1, number, 0), key(number), List.of()));
+    return write().as(new Commit(new TransactionAttempt(1, number, 0), key(number), List.of()));
   }
 
   private static Command write(Update... updates) {

@@ -1,18 +1,18 @@
 package io.silkkv.raftsm.sim;
 
-import io.silkkv.raftsm.FoundingCheck;
-import io.silkkv.raftsm.GroupSpec;
-import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.ReplicaServerOptions;
-import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.consensus.Consensus;
 import io.silkkv.raftsm.consensus.LeaderCheck;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.group.ShardSetFiles;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.VoteBan;
+import io.silkkv.raftsm.member.GroupSpec;
+import io.silkkv.raftsm.member.IncarnationCheck;
+import io.silkkv.raftsm.member.PeerSpec;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.status.ReplicaState;
 import io.silkkv.raftsm.transfer.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ public final class ModelConsensus implements Consensus {
   final GroupEnvironment environment;
   final LeaderCheck leaderCheck;
   private final Disk disk;
-  private final FoundingCheck founding;
+  private final IncarnationCheck incarnation;
   private final ScheduledExecutorService ticker;
   private final SortedMap<Long, ModelGroup> groups = new TreeMap<>();
   private final List<PeriodicTask> tasks = new ArrayList<>();
@@ -57,7 +57,7 @@ public final class ModelConsensus implements Consensus {
     this.disk = disk;
     this.options = options;
     this.environment = environment;
-    this.founding = environment.listener().founding();
+    this.incarnation = environment.listener().incarnation();
     this.ticker = host.timer("raft-watcher");
     this.leaderCheck = new LeaderCheck(this::ask, host.timer("stall-watch"));
     for (UUID id : disk.logs().keySet()) {
@@ -75,10 +75,10 @@ public final class ModelConsensus implements Consensus {
 
   private void start(UUID id) throws IOException {
     long number = id.getLeastSignificantBits();
-    groups.put(number, new ModelGroup(this, disk.logs().get(id), roster(number), ban(number)));
+    groups.put(number, new ModelGroup(this, disk.logs().get(id), shardSet(number), ban(number)));
   }
 
-  private ShardSetFiles roster(long number) {
+  private ShardSetFiles shardSet(long number) {
     return new ShardSetFiles(environment.files(), number, List.of(options.shardDirectory(number)));
   }
 
@@ -125,17 +125,17 @@ public final class ModelConsensus implements Consensus {
     }
     checkPower();
     disk.logs().remove(groupId);
-    roster(number).delete();
+    shardSet(number).delete();
     Directories.delete(environment.files(), options.shardDirectory(number).resolve("vote-ban"));
   }
 
   /** Hands a message to a peer's member of a group, if that runs at the address. */
   void send(String peerId, String address, long number, Consumer<ModelGroup> delivery) {
     ModelConsensus peer = host.world().raftPorts().get(address.substring(0, address.indexOf(':')));
-    UUID own = founding.own();
+    UUID own = incarnation.own();
     String named = own == null ? null : own.toString();
     if (peer != null
-        && !founding.shuns(peerId)
+        && !incarnation.excludes(peerId)
         && peer.options.peerId().equals(peerId)
         && !host.world().isRaftCut(host, peer.host)) {
       boolean unused =
@@ -145,7 +145,7 @@ public final class ModelConsensus implements Consensus {
                   peer.host,
                   () ->
                       Optional.ofNullable(peer.groups.get(number))
-                          .filter(group -> group.listens() && peer.founding.admits(named))
+                          .filter(group -> group.listens() && peer.incarnation.admits(named))
                           .ifPresent(delivery));
     }
   }
@@ -157,10 +157,10 @@ public final class ModelConsensus implements Consensus {
             .filter(each -> each.options.peerId().equals(peerId) && each.host.isAlive())
             .findAny()
             .orElse(null);
-    UUID own = founding.own();
+    UUID own = incarnation.own();
     if (peer == null
-        || founding.shuns(peerId)
-        || !peer.founding.admits(own == null ? null : own.toString())
+        || incarnation.excludes(peerId)
+        || !peer.incarnation.admits(own == null ? null : own.toString())
         || world.isRaftCut(host, peer.host)) {
       return CompletableFuture.completedFuture(new BitSet());
     }

@@ -1,15 +1,8 @@
 package io.silkkv.raftsm.sim;
 
-import io.silkkv.raftsm.GroupMembers;
-import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.RaftSettings;
-import io.silkkv.raftsm.ReplicaEvent;
-import io.silkkv.raftsm.ReplicaListener;
-import io.silkkv.raftsm.ReplicaState.Role;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
-import io.silkkv.raftsm.consensus.LeaderWatch;
+import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
@@ -22,9 +15,16 @@ import io.silkkv.raftsm.group.ShardSetFiles;
 import io.silkkv.raftsm.group.StartingShardSet;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.host.VoteBan;
+import io.silkkv.raftsm.member.GroupMembers;
+import io.silkkv.raftsm.member.PeerSpec;
+import io.silkkv.raftsm.options.RaftSettings;
 import io.silkkv.raftsm.propose.Proposal;
+import io.silkkv.raftsm.propose.ProposalException;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.status.ReplicaEvent;
+import io.silkkv.raftsm.status.ReplicaListener;
+import io.silkkv.raftsm.status.ReplicaState.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * member that learns of its removal closes itself, and a learner is first offered a checkpoint.
  */
 final class ModelGroup
-    implements RaftGroup, GroupMember, Leadership, LeaderWatch.Follower, StallDetector.Log {
+    implements RaftGroup, GroupMember, Leadership, LeaderMonitor.Follower, StallDetector.Log {
   private static final int UNEXPECTED_POLLS = 30;
   private static final int PROBE_BYTES = 64 << 10;
 
@@ -88,7 +88,7 @@ final class ModelGroup
   private final HostedGroup hosted;
   private final ReadGate gate;
   private final Executor applier;
-  private final LeaderWatch watch;
+  private final LeaderMonitor watch;
   private final StallDetector stalls;
 
   private Role role = Role.FOLLOWER;
@@ -114,24 +114,24 @@ final class ModelGroup
   /** Ends when the next leader is known. */
   private CompletableFuture<String> nextLeader = new CompletableFuture<>();
 
-  ModelGroup(ModelConsensus node, ModelLog log, ShardSetFiles roster, VoteBan ban)
+  ModelGroup(ModelConsensus node, ModelLog log, ShardSetFiles shardSet, VoteBan ban)
       throws IOException {
     this.node = node;
     this.log = log;
     this.world = node.host.world();
     this.stores = node.environment.stores().newClaims();
-    StartingShardSet start = StartingShardSet.read(roster, stores);
-    this.number = start.roster().group();
-    if (!log.has(start.roster().position())) {
-      log.restartAt(start.roster().position(), log.configurations().get(0));
+    StartingShardSet start = StartingShardSet.read(shardSet, stores);
+    this.number = start.shardSet().group();
+    if (!log.has(start.shardSet().position())) {
+      log.restartAt(start.shardSet().position(), log.configurations().get(0));
     }
-    this.applied = Math.max(start.roster().index(), log.baseIndex());
+    this.applied = Math.max(start.shardSet().index(), log.baseIndex());
     this.committed = applied;
     this.mayVote = !ban.inForce();
     this.started = log.voters().contains(peerId());
     this.applier = node.host.pool("apply", 1, 1);
     this.watch =
-        new LeaderWatch(
+        new LeaderMonitor(
             number,
             this,
             settings().electionTimeoutMin(),
@@ -257,7 +257,7 @@ final class ModelGroup
 
   @Override
   public boolean hearsLeader() {
-    LeaderWatch.Heard heard = watch.last();
+    LeaderMonitor.Heard heard = watch.last();
     return heard != null && now() - heard.at() < settings().electionTimeoutMin().toNanos();
   }
 

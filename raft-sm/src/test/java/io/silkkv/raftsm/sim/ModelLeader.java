@@ -1,11 +1,11 @@
 package io.silkkv.raftsm.sim;
 
-import io.silkkv.raftsm.EntryTimes;
-import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.consensus.FollowerAcks;
 import io.silkkv.raftsm.group.Position;
+import io.silkkv.raftsm.propose.EntryTimes;
 import io.silkkv.raftsm.propose.Proposal;
+import io.silkkv.raftsm.propose.ProposalException;
 import io.silkkv.raftsm.sim.ModelGroup.Answer;
 import java.time.Duration;
 import java.util.Comparator;

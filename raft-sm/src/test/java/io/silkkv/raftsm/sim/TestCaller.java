@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.sim;
 
-import io.silkkv.raftsm.Caller;
+import io.silkkv.raftsm.queue.Caller;
 import java.time.Duration;
 
 /** An ordinary caller whose write is about to be queued. */

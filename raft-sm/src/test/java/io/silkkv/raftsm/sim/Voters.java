@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.sim;
 
-import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.member.PeerSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Addressee(UUID clusterId, String nodeId) {
   /** Makes a node's call name no incarnation id, so that a node of any incarnation answers it. */
-  public static final CallOptions.Key<Boolean> ANY_FOUNDING =
+  public static final CallOptions.Key<Boolean> ANY_INCARNATION =
       CallOptions.Key.createWithDefault("silkkv-any-founding", false);
 
   private static final Metadata.Key<byte[]> NODE =
@@ -104,8 +104,8 @@ public record Addressee(UUID clusterId, String nodeId) {
     Metadata headers = new Metadata();
     if (cluster != null) {
       headers.put(CLUSTER, cluster.clusterId().toString());
-      if (cluster.foundingId() != null) {
-        headers.put(INCARNATION, cluster.foundingId().toString());
+      if (cluster.incarnationId() != null) {
+        headers.put(INCARNATION, cluster.incarnationId().toString());
       }
     }
     return headers;
@@ -151,8 +151,8 @@ public record Addressee(UUID clusterId, String nodeId) {
       public <Q, A> ClientCall<Q, A> interceptCall(
           MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         Metadata to = headersOfNode(nodeId);
-        UUID foundingId = options.getOption(ANY_FOUNDING) ? null : incarnation.get();
-        to.merge(headers(new ClusterIdentity(clusterId, foundingId)));
+        UUID incarnationId = options.getOption(ANY_INCARNATION) ? null : incarnation.get();
+        to.merge(headers(new ClusterIdentity(clusterId, incarnationId)));
         return new Addressed<>(next.newCall(method, options), to, wrongNode);
       }
     };
@@ -170,7 +170,7 @@ public record Addressee(UUID clusterId, String nodeId) {
           ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         ClusterIdentity own = cluster.get();
         StatusRuntimeException refusal = checkCluster(own, headers);
-        if (refusal == null && own.foundingId() == null) {
+        if (refusal == null && own.incarnationId() == null) {
           refusal = checkWithoutIncarnation(nodeId, call.getMethodDescriptor(), headers);
         }
         if (refusal == null && relayTarget(call.getMethodDescriptor(), headers) == null) {

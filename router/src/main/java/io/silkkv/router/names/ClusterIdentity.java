@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  * A cluster id with its incarnation id. The cluster id alone is not unique: two installations of
  * the same configuration files share it.
  *
- * @param foundingId see {@link ShardMap#foundingId}; null where it is not known, and then any
+ * @param incarnationId see {@link ShardMap#incarnationId}; null where it is not known, and then any
  *     matches
  */
-public record ClusterIdentity(UUID clusterId, @Nullable UUID foundingId) {
+public record ClusterIdentity(UUID clusterId, @Nullable UUID incarnationId) {
   private static final String ID = "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})";
   private static final Pattern FORM = Pattern.compile(ID + "(?:/" + ID + ")?");
 
   /** The cluster that has this map. */
   public static ClusterIdentity of(ShardMap map) {
     return new ClusterIdentity(
-        map.clusterId(), map.foundingId().equals(map.clusterId()) ? null : map.foundingId());
+        map.clusterId(), map.incarnationId().equals(map.clusterId()) ? null : map.incarnationId());
   }
 
   /**
@@ -59,7 +59,7 @@ public record ClusterIdentity(UUID clusterId, @Nullable UUID foundingId) {
           + clusterId
           + "; check the address and the cluster id";
     }
-    if (foundingId == null || found.foundingId == null || foundingId.equals(found.foundingId)) {
+    if (incarnationId == null || found.incarnationId == null || incarnationId.equals(found.incarnationId)) {
       return null;
     }
     return start + found + ", not to " + this + "; both have the same cluster.id";
@@ -67,6 +67,6 @@ public record ClusterIdentity(UUID clusterId, @Nullable UUID foundingId) {
 
   @Override
   public String toString() {
-    return foundingId == null ? clusterId.toString() : clusterId + "/" + foundingId;
+    return incarnationId == null ? clusterId.toString() : clusterId + "/" + incarnationId;
   }
 }

@@ -42,7 +42,7 @@ public record ClusterPin(AtomicReference<String> id) {
             text -> {
               ClusterIdentity known = parse(text);
               boolean tellsMore =
-                  known == null || (known.foundingId() == null && known.mismatch(found) == null);
+                  known == null || (known.incarnationId() == null && known.mismatch(found) == null);
               return tellsMore ? found.toString() : text;
             });
     ClusterIdentity own = ClusterIdentity.parse(pinned);

@@ -22,7 +22,7 @@ public final class HostAddresses {
       new HostAddresses(host -> List.of(InetAddress.getAllByName(host)));
 
   /** How long a connection waits for the name server if it has an earlier address. */
-  public static final long PATIENCE_MILLIS = 200;
+  public static final long FALLBACK_MILLIS = 200;
 
   static final int MAX_HOSTS = 4096;
 
@@ -58,7 +58,7 @@ public final class HostAddresses {
    * Reports the name server's answer. If that fails or is late, it reports the last addresses.
    *
    * @param blocking runs the look-up
-   * @param later runs a task after {@link #PATIENCE_MILLIS}
+   * @param later runs a task after {@link #FALLBACK_MILLIS}
    */
   public void resolve(String host, Executor blocking, Executor later, Listener listener) {
     if (isFirstToWait(host, listener)) {

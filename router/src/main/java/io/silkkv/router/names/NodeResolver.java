@@ -131,7 +131,7 @@ public final class NodeResolver extends NameResolverProvider {
     private void later(Runnable task) {
       var unused =
           args.getScheduledExecutorService()
-              .schedule(task, HostAddresses.PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+              .schedule(task, HostAddresses.FALLBACK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.silkkv.router.PlannedChanges;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.placement.Memory.Condition;
+import io.silkkv.router.placement.PlannerState.Condition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -60,7 +60,7 @@ final class BalanceRules {
     this.measure = measure;
     this.merging = merging;
     this.nodes =
-        round.nodes.reporting(NodeFigures::ready).stream()
+        round.nodes.reporting(NodeStatistics::ready).stream()
             .filter(id -> !round.nodes.drains(id))
             .toList();
     // A small disk that takes no more must not lower what counts as fair for the others.
@@ -160,7 +160,7 @@ final class BalanceRules {
   }
 
   private void addOptions(String from, String to, List<Option> options) {
-    if (!round.nodes.canTake(to, 0) || round.nodes.reports(to, NodeFigures::slow)) {
+    if (!round.nodes.canTake(to, 0) || round.nodes.reports(to, NodeStatistics::slow)) {
       return;
     }
     List<Group> groups = new ArrayList<>(groupsByNode.getOrDefault(from, List.of()));

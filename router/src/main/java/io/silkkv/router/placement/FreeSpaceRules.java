@@ -33,7 +33,7 @@ final class FreeSpaceRules {
     if (!round.isMeasured()) {
       return;
     }
-    nodes.reporting(NodeFigures::ready).stream()
+    nodes.reporting(NodeStatistics::ready).stream()
         .filter(node -> nodes.isLowOnSpace(node) && !nodes.drains(node))
         .sorted(Comparator.comparing(node -> !isFull(node)))
         .forEachOrdered(this::relieve);
@@ -45,7 +45,7 @@ final class FreeSpaceRules {
    * @param halt why nothing is moved; null when it is
    */
   void explain(@Nullable String halt) {
-    for (String node : nodes.reporting(NodeFigures::full)) {
+    for (String node : nodes.reporting(NodeStatistics::full)) {
       String outlook =
           layout.gives(node)
               ? "replicas are moving away"
@@ -150,7 +150,7 @@ final class FreeSpaceRules {
   }
 
   private boolean isFull(String node) {
-    return nodes.reports(node, NodeFigures::full);
+    return nodes.reports(node, NodeStatistics::full);
   }
 
   private static String reason(String from) {

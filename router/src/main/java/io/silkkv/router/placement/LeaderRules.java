@@ -60,8 +60,8 @@ final class LeaderRules {
 
   /** To a node of the best rank that can take it. */
   private @Nullable Move nextToLeave(Map<Long, String> leaders) {
-    for (Rank worst : Rank.values()) {
-      Predicate<NodeFigures> able =
+    for (LeaderRank worst : LeaderRank.values()) {
+      Predicate<NodeStatistics> able =
           node -> node.ready() && !node.slow() && node.rank().compareTo(worst) <= 0;
       Move move = LeaderBalance.next(round.map(), leaders, round.nodes.reporting(able));
       if (move != null && round.nodes.drains(move.fromNode())) {
@@ -76,7 +76,7 @@ final class LeaderRules {
    * stable.
    */
   void spread() {
-    Duration calm = round.settings.leaderCalm();
+    Duration calm = round.settings.leaderStableTime();
     if (unchanged.compareTo(calm) < 0
         || !round.nodes.reporting(node -> !node.ready()).isEmpty()
         || !round.nodes.silentFor(Duration.ZERO).equals(round.nodes.silentFor(calm))
@@ -85,8 +85,8 @@ final class LeaderRules {
     }
     Map<Long, String> leaders = leaders();
     // A slow node transfers its leaderships by itself.
-    leaders.values().removeAll(round.nodes.reporting(NodeFigures::slow));
-    Set<String> able = ranked(Rank.FIT, Rank.COLD);
+    leaders.values().removeAll(round.nodes.reporting(NodeStatistics::slow));
+    Set<String> able = ranked(LeaderRank.FIT, LeaderRank.COLD);
     // A node that receives a copy has a busy disk, and often a cold JVM.
     able.removeIf(node -> round.layout.copiesTo(node) > 0);
     List<Long> moved = new ArrayList<>();
@@ -105,7 +105,7 @@ final class LeaderRules {
    * A cold node gets leaderships only from another cold one, as in a cluster that has just started.
    */
   private @Nullable Move nextToSpread(Map<Long, String> leaders, Set<String> able) {
-    Set<String> cold = ranked(Rank.COLD, Rank.COLD_AND_STRAINED);
+    Set<String> cold = ranked(LeaderRank.COLD, LeaderRank.COLD_AND_STRAINED);
     Set<String> takers = new HashSet<>(able);
     takers.removeAll(cold);
     Move toWarm = LeaderBalance.next(round.map(), leaders, takers);
@@ -118,21 +118,21 @@ final class LeaderRules {
     return LeaderBalance.next(round.map(), coldLeaders, cold);
   }
 
-  private Set<String> ranked(Rank... ranks) {
+  private Set<String> ranked(LeaderRank... ranks) {
     return round.nodes.reporting(node -> List.of(ranks).contains(node.rank()));
   }
 
   /** Raft refuses a transfer meanwhile, whether or not the learner's node may get leaderships. */
   private boolean hasLearnerCatchingUp(long shardId) {
     return Objects.requireNonNull(round.map().byId(shardId)).learners().stream()
-        .anyMatch(learner -> round.nodes.reports(learner.nodeId(), NodeFigures::ready));
+        .anyMatch(learner -> round.nodes.reports(learner.nodeId(), NodeStatistics::ready));
   }
 
   /** By the first shard of their group, which is how a leadership is named. */
   private Map<Long, String> leaders() {
     Map<Long, String> leaders = new HashMap<>();
     for (Group group : round.map().groups()) {
-      GroupFigures state = round.statistics.groups().get(group.number());
+      GroupStatistics state = round.statistics.groups().get(group.number());
       if (state != null
           && round.map().findNode(state.leader()) != null
           && !round.shardsOf(group).isEmpty()) {
@@ -149,7 +149,7 @@ final class LeaderRules {
   private void take(Move move, String reason) {
     round.conditions.askToYield(group(move), move.fromNode());
     round.take(
-        new Step.Lead(group(move), move.shardId(), move.fromNode(), move.toNode(), reason),
+        new Step.TransferLeadership(group(move), move.shardId(), move.fromNode(), move.toNode(), reason),
         round.map());
   }
 }

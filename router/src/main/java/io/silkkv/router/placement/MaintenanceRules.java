@@ -113,7 +113,7 @@ final class MaintenanceRules {
       return;
     }
     for (Shard shard : shards) {
-      ShardFigures statistics = round.layout.statisticsOf(shard);
+      ShardStatistics statistics = round.layout.statisticsOf(shard);
       if (statistics != null && statistics.load() > round.settings.highLoad()) {
         round.note(
             Note.Kind.TOO_HOT,

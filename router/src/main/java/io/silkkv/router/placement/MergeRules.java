@@ -4,7 +4,7 @@ import io.silkkv.router.Merging;
 import io.silkkv.router.PlannedChanges;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.placement.Memory.Condition;
+import io.silkkv.router.placement.PlannerState.Condition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -47,7 +47,7 @@ final class MergeRules {
   }
 
   private boolean isQuiet(Shard shard) {
-    ShardFigures statistics = round.layout.statisticsOf(shard);
+    ShardStatistics statistics = round.layout.statisticsOf(shard);
     PlacementSettings settings = round.settings;
     return statistics != null
         && statistics.bytes() <= settings.splitBytes() / SMALL

@@ -3,7 +3,7 @@ package io.silkkv.router.placement;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.PlannedChanges;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.placement.Memory.Condition;
+import io.silkkv.router.placement.PlannerState.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -33,10 +33,10 @@ public final class Placement {
    * One round.
    *
    * @param map with the operations that the statistics show to be done ended
-   * @param memory from the plan of the last round, or {@link Memory#NONE}
+   * @param memory from the plan of the last round, or {@link PlannerState#NONE}
    */
   public static Plan plan(
-      ShardMap map, Figures statistics, PlacementSettings settings, Memory memory) {
+      ShardMap map, PlacementStatistics statistics, PlacementSettings settings, PlannerState memory) {
     List<Step> steps = new ArrayList<>();
     PlanningRound round =
         new PlanningRound(zoned(map, statistics, steps), steps, statistics, settings, memory);
@@ -77,10 +77,10 @@ public final class Placement {
   }
 
   /** The map with the zones that the nodes report. */
-  private static ShardMap zoned(ShardMap map, Figures statistics, List<Step> steps) {
+  private static ShardMap zoned(ShardMap map, PlacementStatistics statistics, List<Step> steps) {
     ShardMap next = map;
     for (NodeInfo node : map.nodes()) {
-      NodeFigures said = statistics.nodes().get(node.nodeId());
+      NodeStatistics said = statistics.nodes().get(node.nodeId());
       if (said != null && !said.zone().equals(node.zone())) {
         next = PlannedChanges.zone(next, node.nodeId(), said.zone());
         steps.add(new Step.Zone(node.nodeId(), said.zone(), "its configuration says so"));

@@ -14,9 +14,9 @@ import java.time.Duration;
  *     split, and the target of a move is silent before that is withdrawn
  * @param rest a shard's cooldown after a move
  * @param mergeAfter how long neighbours are small and cold before they are merged
- * @param leaderCalm how long leaders have stayed where they are before one is moved for balance
+ * @param leaderStableTime how long leaders have stayed where they are before one is moved for balance
  * @param groups the wanted number of data groups; 0 to follow the hardware
- * @param mostShards what the map can hold; {@link ShardMap#MAX_SHARDS} for one that is stored
+ * @param maxShards what the map can hold; {@link ShardMap#MAX_SHARDS} for one that is stored
  */
 public record PlacementSettings(
     boolean automatic,
@@ -26,9 +26,9 @@ public record PlacementSettings(
     Duration window,
     Duration rest,
     Duration mergeAfter,
-    Duration leaderCalm,
+    Duration leaderStableTime,
     int groups,
-    int mostShards) {
+    int maxShards) {
 
   /** What a cluster uses unless it is told otherwise. */
   public static final PlacementSettings DEFAULT =
@@ -46,13 +46,13 @@ public record PlacementSettings(
 
   /** Checks the sizes. */
   public PlacementSettings {
-    if (splitBytes < 1 || splitLoad < 0 || mostShards < 1) {
+    if (splitBytes < 1 || splitLoad < 0 || maxShards < 1) {
       throw new IllegalArgumentException(
           "the split size and the number of shards must be positive and the split load not"
               + " negative, but they are "
               + splitBytes
               + ", "
-              + mostShards
+              + maxShards
               + " and "
               + splitLoad);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The outcome of one round of planning.
  *
- * @param next the map with all steps but {@link Step.Lead} applied. It may only replace the map
+ * @param next the map with all steps but {@link Step.TransferLeadership} applied. It may only replace the map
  *     that was planned on, by compare-and-set
  * @param steps the most urgent first
  * @param notes the first {@link #MAX_NOTES}
@@ -14,7 +14,7 @@ import java.util.List;
  * @param memory for the next round, also when the map could not be written
  */
 public record Plan(
-    ShardMap next, List<Step> steps, List<Note> notes, List<String> alarms, Memory memory) {
+    ShardMap next, List<Step> steps, List<Note> notes, List<String> alarms, PlannerState memory) {
   /** Further notes are dropped. */
   public static final int MAX_NOTES = 100;
 

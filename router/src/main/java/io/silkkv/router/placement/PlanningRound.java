@@ -22,9 +22,9 @@ final class PlanningRound {
   /** With fewer shards measured, the sums of the nodes mislead. */
   private static final double MIN_MEASURED = 0.95;
 
-  final Figures statistics;
+  final PlacementStatistics statistics;
   final PlacementSettings settings;
-  final Watch conditions;
+  final ConditionTracker conditions;
   final ProjectedLayout layout;
   final TargetNodes nodes;
 
@@ -43,14 +43,14 @@ final class PlanningRound {
   PlanningRound(
       ShardMap map,
       List<Step> steps,
-      Figures statistics,
+      PlacementStatistics statistics,
       PlacementSettings settings,
-      Memory memory) {
+      PlannerState memory) {
     this.map = map;
     this.steps = new ArrayList<>(steps);
     this.statistics = statistics;
     this.settings = settings;
-    this.conditions = new Watch(memory, map, statistics, settings.rest());
+    this.conditions = new ConditionTracker(memory, map, statistics, settings.rest());
     this.layout = new ProjectedLayout(map, statistics);
     this.nodes = new TargetNodes(map, statistics, layout, conditions);
     // A cooldown begins when the move ends.
@@ -130,7 +130,7 @@ final class PlanningRound {
   }
 
   boolean isHealthy(Group group) {
-    GroupFigures state = statistics.groups().get(group.number());
+    GroupStatistics state = statistics.groups().get(group.number());
     return state != null && state.healthy() && !isReserved(group.number());
   }
 
@@ -161,7 +161,7 @@ final class PlanningRound {
   }
 
   boolean works(long group, String nodeId) {
-    GroupFigures state = statistics.groups().get(group);
+    GroupStatistics state = statistics.groups().get(group);
     return state != null && state.working().contains(nodeId);
   }
 

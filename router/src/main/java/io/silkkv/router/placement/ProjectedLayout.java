@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * and not on what nodes report, keeps a move from being decided twice. Not thread-safe.
  */
 final class ProjectedLayout {
-  private final Figures statistics;
+  private final PlacementStatistics statistics;
   private final Map<String, Weight> nodes = new HashMap<>();
   private final Map<Long, Weight> groups = new HashMap<>();
   private final Set<Set<String>> nodeSets = new HashSet<>();
@@ -30,13 +30,13 @@ final class ProjectedLayout {
   private int moves;
   private int measured;
 
-  ProjectedLayout(ShardMap map, Figures statistics) {
+  ProjectedLayout(ShardMap map, PlacementStatistics statistics) {
     this.statistics = statistics;
     List<Shard> waiting = PlannedChanges.waiting(map);
     for (Group group : map.groups()) {
       Weight sum = Weight.NONE;
       for (Shard shard : map.shardsOf(group.number())) {
-        ShardFigures known = statisticsOf(shard);
+        ShardStatistics known = statisticsOf(shard);
         measured += known == null ? 0 : 1;
         sum = sum.plus(weigh(known));
       }
@@ -95,12 +95,12 @@ final class ProjectedLayout {
   }
 
   /** Null when the shard was not measured with the range that it has now. */
-  @Nullable ShardFigures statisticsOf(Shard shard) {
-    ShardFigures known = statistics.shards().get(shard.shardId());
+  @Nullable ShardStatistics statisticsOf(Shard shard) {
+    ShardStatistics known = statistics.shards().get(shard.shardId());
     return known != null && known.rangeVersion() == shard.epoch().rangeVersion() ? known : null;
   }
 
-  private static Weight weigh(@Nullable ShardFigures known) {
+  private static Weight weigh(@Nullable ShardStatistics known) {
     return known == null ? new Weight(0, 0, 1) : new Weight(known.bytes(), known.load(), 1);
   }
 

@@ -6,7 +6,7 @@ import io.silkkv.router.PlannedChanges;
 import io.silkkv.router.Plural;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.placement.Memory.Condition;
+import io.silkkv.router.placement.PlannerState.Condition;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -93,7 +93,7 @@ final class ReplicationRules {
     for (ReplicaRef learner : group.learners()) {
       String nodeId = learner.nodeId();
       boolean silent = nodes.isSilentFor(nodeId, timeout);
-      if (!silent && (held || !nodes.reports(nodeId, NodeFigures::full))) {
+      if (!silent && (held || !nodes.reports(nodeId, NodeStatistics::full))) {
         continue;
       }
       String reason = silent ? nodes.describeSilence(nodeId) : "the disk of " + nodeId + " is full";

@@ -7,7 +7,7 @@ import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
 import io.silkkv.router.PlannedChanges;
 import io.silkkv.router.Shard;
-import io.silkkv.router.placement.Memory.Condition;
+import io.silkkv.router.placement.PlannerState.Condition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -33,7 +33,7 @@ final class SplitRules {
   private final @Nullable String halt;
   private final KeepTogether rule;
 
-  private record Measured(Shard shard, ShardFigures statistics) {}
+  private record Measured(Shard shard, ShardStatistics statistics) {}
 
   /**
    * @param halt why nothing may be split; null when shards may
@@ -47,7 +47,7 @@ final class SplitRules {
   void plan() {
     List<Measured> over = new ArrayList<>();
     for (Shard shard : round.map().shards()) {
-      ShardFigures statistics = round.layout.statisticsOf(shard);
+      ShardStatistics statistics = round.layout.statisticsOf(shard);
       if (statistics != null
           && shard.split() == null
           && (isHot(shard, statistics) || statistics.bytes() > round.settings.splitBytes())) {
@@ -58,7 +58,7 @@ final class SplitRules {
       return;
     }
     over.sort(Comparator.comparingLong(each -> -each.statistics().bytes()));
-    double fill = PlannedChanges.fill(round.map(), round.settings.mostShards());
+    double fill = PlannedChanges.fill(round.map(), round.settings.maxShards());
     for (Measured each : over) {
       if (each.statistics().bytes() > round.settings.splitBytes()) {
         bySize(each.shard(), each.statistics(), fill);
@@ -68,7 +68,7 @@ final class SplitRules {
     }
   }
 
-  private boolean isHot(Shard shard, ShardFigures statistics) {
+  private boolean isHot(Shard shard, ShardStatistics statistics) {
     double limit = round.settings.splitLoad();
     return limit > 0
         && statistics.load() > limit
@@ -76,7 +76,7 @@ final class SplitRules {
             Condition.Kind.HOT, "", shard.shardId(), round.settings.window());
   }
 
-  private void bySize(Shard shard, ShardFigures statistics, double fill) {
+  private void bySize(Shard shard, ShardStatistics statistics, double fill) {
     // The limit doubles each time half of the remaining capacity is used, so the map is never full.
     double limit = round.settings.splitBytes();
     for (double room = 0.5; room >= 1 - fill && limit < Long.MAX_VALUE; room /= 2) {
@@ -105,7 +105,7 @@ final class SplitRules {
     refuse(Note.Kind.TOO_LARGE, shard, has, obstacle);
   }
 
-  private void byLoad(Shard shard, ShardFigures statistics, double fill) {
+  private void byLoad(Shard shard, ShardStatistics statistics, double fill) {
     String has = "has " + QuantityText.load(statistics.load());
     List<ByteString> keys = statistics.keysByLoad();
     String obstacle = obstacle(shard, statistics);
@@ -132,7 +132,7 @@ final class SplitRules {
     refuse(Note.Kind.TOO_HOT, shard, has, obstacle);
   }
 
-  private @Nullable String obstacle(Shard shard, ShardFigures statistics) {
+  private @Nullable String obstacle(Shard shard, ShardStatistics statistics) {
     if (halt != null) {
       return halt;
     }
@@ -158,7 +158,7 @@ final class SplitRules {
    * Both halves keep the files that they share until each has rewritten its part of them. On a full
    * disk that only pays if a half can move away.
    */
-  private boolean lacksSpace(Shard shard, ShardFigures statistics) {
+  private boolean lacksSpace(Shard shard, ShardStatistics statistics) {
     long shared = Math.min(statistics.bytes(), round.settings.splitBytes());
     return shard.replicas().stream()
             .anyMatch(

@@ -4,7 +4,7 @@ import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Replicated;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.placement.Memory.Condition;
+import io.silkkv.router.placement.PlannerState.Condition;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -23,11 +23,11 @@ final class TargetNodes {
   private static final double RESERVE = 0.2;
 
   private final ShardMap map;
-  private final Figures statistics;
+  private final PlacementStatistics statistics;
   private final ProjectedLayout layout;
   private final Map<String, Duration> silences = new TreeMap<>();
 
-  TargetNodes(ShardMap map, Figures statistics, ProjectedLayout layout, Watch watch) {
+  TargetNodes(ShardMap map, PlacementStatistics statistics, ProjectedLayout layout, ConditionTracker watch) {
     this.map = map;
     this.statistics = statistics;
     this.layout = layout;
@@ -43,12 +43,12 @@ final class TargetNodes {
   }
 
   /** Whether a node answers, and its statistics pass a test. */
-  boolean reports(String nodeId, Predicate<NodeFigures> what) {
-    NodeFigures node = statistics.nodes().get(nodeId);
+  boolean reports(String nodeId, Predicate<NodeStatistics> what) {
+    NodeStatistics node = statistics.nodes().get(nodeId);
     return node != null && what.test(node);
   }
 
-  Set<String> reporting(Predicate<NodeFigures> what) {
+  Set<String> reporting(Predicate<NodeStatistics> what) {
     Set<String> ids = new TreeSet<>();
     map.nodes().stream().map(NodeInfo::nodeId).filter(id -> reports(id, what)).forEach(ids::add);
     return ids;
@@ -112,7 +112,7 @@ final class TargetNodes {
 
   /** The part of what the node can hold that is free once its copies and more bytes are there. */
   private double freePart(String nodeId, long more) {
-    NodeFigures node = statistics.nodes().get(nodeId);
+    NodeStatistics node = statistics.nodes().get(nodeId);
     double free = (double) (node == null ? 0 : node.freeBytes()) - layout.bytesTo(nodeId);
     return (free - more) / Math.max(1, free + layout.of(nodeId).bytes());
   }

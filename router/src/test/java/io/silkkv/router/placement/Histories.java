@@ -103,7 +103,7 @@ final class Histories {
         List<Shard> shards = cluster.map.shards();
         int from = random.nextInt(shards.size());
         shards.stream().skip(from).limit(6).forEach(shard -> cluster.data.resize(shard, MIB));
-        cluster.memory = Memory.NONE;
+        cluster.memory = PlannerState.NONE;
       }
       case 6 -> {
         cluster.join("n" + next, zone(next, zones));

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Group;
-import io.silkkv.router.Holds;
 import io.silkkv.router.KeepTogether;
+import io.silkkv.router.ManualPlacements;
 import io.silkkv.router.Membership;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -40,7 +40,7 @@ class PlacementTest {
         usual.window(),
         usual.rest(),
         usual.mergeAfter(),
-        usual.leaderCalm(),
+        usual.leaderStableTime(),
         usual.groups(),
         maxShards);
   }
@@ -54,7 +54,7 @@ class PlacementTest {
   }
 
   private static List<Step> withoutLeadershipTransfers(List<Step> steps) {
-    return steps.stream().filter(step -> !(step instanceof Step.Lead)).toList();
+    return steps.stream().filter(step -> !(step instanceof Step.TransferLeadership)).toList();
   }
 
   private static String notes(SimulatedCluster cluster) {
@@ -215,7 +215,7 @@ class PlacementTest {
     cluster.run(HOUR.multipliedBy(9));
     assertThat(cluster.map.shards()).hasSize(2);
 
-    cluster.map = Holds.release(cluster.map, cluster.map.shards().get(1).shardId());
+    cluster.map = ManualPlacements.release(cluster.map, cluster.map.shards().get(1).shardId());
     cluster.run(HOUR.multipliedBy(2));
     assertThat(cluster.map.shards()).hasSize(1);
   }
@@ -302,7 +302,7 @@ class PlacementTest {
     assertThat(withoutLeadershipTransfers(cluster.run(HOUR.multipliedBy(2)))).isEmpty();
     cluster.assertReplicated(5);
 
-    cluster.map = Holds.releaseAll(cluster.map);
+    cluster.map = ManualPlacements.releaseAll(cluster.map);
     cluster.run(HOUR.multipliedBy(3));
     cluster.assertReplicated(3);
     assertThat(cluster.map.shards()).hasSize(1);
@@ -416,7 +416,7 @@ class PlacementTest {
       cluster.round();
       if (cluster.map.groups().stream().anyMatch(group -> !group.learners().isEmpty())) {
         assertThat(cluster.plan.steps())
-            .noneMatch(step -> step instanceof Step.Lead lead && lead.to().equals("n4"));
+            .noneMatch(step -> step instanceof Step.TransferLeadership lead && lead.to().equals("n4"));
       }
     }
     assertThat(cluster.leaders).containsValue("n4");

@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
 import io.silkkv.router.Handovers;
-import io.silkkv.router.Holds;
 import io.silkkv.router.KeepTogether;
+import io.silkkv.router.ManualPlacements;
 import io.silkkv.router.Membership;
 import io.silkkv.router.Merge;
 import io.silkkv.router.Merging;
@@ -59,7 +59,7 @@ final class SimulatedCluster {
   ShardMap map;
   PlacementSettings settings = PlacementSettings.DEFAULT;
   Duration tick = Duration.ofSeconds(30);
-  Memory memory = Memory.NONE;
+  PlannerState memory = PlannerState.NONE;
   Plan plan;
   long copiedBytes;
   int processors = 2;
@@ -82,7 +82,7 @@ final class SimulatedCluster {
     this.map = first;
     this.data = new SimulatedData(first);
     this.random = new Random(seed);
-    this.plan = new Plan(first, List.of(), List.of(), List.of(), Memory.NONE);
+    this.plan = new Plan(first, List.of(), List.of(), List.of(), PlannerState.NONE);
   }
 
   /** One data group on the first nodes, with a rule set and nothing placed by hand. */
@@ -100,7 +100,7 @@ final class SimulatedCluster {
   }
 
   static ShardMap planned(ShardMap map) {
-    return Holds.releaseAll(map)
+    return ManualPlacements.releaseAll(map)
         .withPolicy(Policy.DEFAULT.withKeepTogether(KeepTogether.parse(SimulatedData.RULE)));
   }
 
@@ -132,7 +132,7 @@ final class SimulatedCluster {
     clients.run();
     map.groups().stream().filter(Group::changing).forEach(this::changeMembers);
     endShortOperations();
-    Figures statistics = statistics();
+    PlacementStatistics statistics = statistics();
     long start = System.nanoTime();
     plan = Placement.plan(map, statistics, settings, memory);
     planningNanos.add(System.nanoTime() - start);
@@ -141,7 +141,7 @@ final class SimulatedCluster {
     memory = plan.memory();
     steps.addAll(plan.steps());
     for (Step step : plan.steps()) {
-      if (step instanceof Step.Lead lead) {
+      if (step instanceof Step.TransferLeadership lead) {
         leaders.put(lead.group(), lead.to());
       }
     }
@@ -246,29 +246,29 @@ final class SimulatedCluster {
     }
   }
 
-  private Figures statistics() {
+  private PlacementStatistics statistics() {
     Map<String, Long> held = capacities.isEmpty() ? Map.of() : bytesByNode();
-    Map<String, NodeFigures> nodes = new HashMap<>();
+    Map<String, NodeStatistics> nodes = new HashMap<>();
     for (NodeInfo node : map.nodes()) {
       String id = node.nodeId();
       long free = capacities.getOrDefault(id, Long.MAX_VALUE) - held.getOrDefault(id, 0L);
       if (!down.contains(id)) {
         nodes.put(
             id,
-            new NodeFigures(
+            new NodeStatistics(
                 zones.getOrDefault(id, ""),
                 processors,
                 true,
                 free <= 0,
                 false,
-                Rank.FIT,
+                LeaderRank.FIT,
                 Math.max(0, free)));
       }
     }
     Set<String> full = new HashSet<>(nodes.keySet());
     full.removeIf(id -> !nodes.get(id).full());
-    Map<Long, GroupFigures> groups = new HashMap<>();
-    Map<Long, ShardFigures> shards = new HashMap<>();
+    Map<Long, GroupStatistics> groups = new HashMap<>();
+    Map<Long, ShardStatistics> shards = new HashMap<>();
     leaders.keySet().removeIf(number -> map.group(number) == null || !hasQuorum(number));
     for (Group group : map.groups()) {
       if (hasQuorum(group.number())) {
@@ -280,17 +280,17 @@ final class SimulatedCluster {
         }
       }
     }
-    return new Figures(nanos, nodes, groups, shards);
+    return new PlacementStatistics(nanos, nodes, groups, shards);
   }
 
-  private GroupFigures elect(Group group, Set<String> full) {
+  private GroupStatistics elect(Group group, Set<String> full) {
     List<String> working = voters(group).stream().filter(this::works).toList();
     String leader = leaders.get(group.number());
     if (leader == null || !working.contains(leader)) {
       leader = working.get(random.nextInt(working.size()));
       leaders.put(group.number(), leader);
     }
-    return new GroupFigures(
+    return new GroupStatistics(
         leader,
         working.size() == group.replicas().size() && working.stream().noneMatch(full::contains),
         Set.copyOf(working));

@@ -110,7 +110,7 @@ final class SimulatedData {
         merge.newShardId(), new Range(left.from(), right.to(), left.bytes() + right.bytes()));
   }
 
-  ShardFigures statistics(Shard shard, PlacementSettings settings) {
+  ShardStatistics statistics(Shard shard, PlacementSettings settings) {
     Range range = range(shard.shardId());
     double load = load(shard);
     List<ByteString> called = new ArrayList<>();
@@ -121,7 +121,7 @@ final class SimulatedData {
             keys(Math.max(each.from(), range.from()), Math.min(each.to(), range.to()), share));
       }
     }
-    return new ShardFigures(
+    return new ShardStatistics(
         shard.epoch().rangeVersion(),
         range.bytes(),
         load,

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.WritableFile;
 import io.silkkv.engine.testkit.MemFileSystem;
-import io.silkkv.node.boot.Options;
-import io.silkkv.node.config.Configs;
-import io.silkkv.raftsm.RaftSettings;
+import io.silkkv.node.boot.NodeOptions;
+import io.silkkv.node.platform.config.Configs;
+import io.silkkv.raftsm.options.RaftSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class KeptLogSettingsTest {
   })
   void theEntriesThatAreLeftAfterSomeMinutes(String setting, int minutes, long entries)
       throws IOException {
-    RaftSettings raft = Options.raft(Configs.with(setting));
+    RaftSettings raft = NodeOptions.raft(Configs.with(setting));
     LogRetention log =
         log(
             new LogBudget(

@@ -21,7 +21,7 @@ import io.silkkv.ops.chaos.run.ChaosRun;
 import io.silkkv.ops.chaos.txn.Bank;
 import io.silkkv.ops.chaos.txn.TransactionCheck;
 import io.silkkv.ops.environment.CloudProfile;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
@@ -227,7 +227,7 @@ final class ChaosCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A node setting, see docs/configuration.md; may be repeated.")
+      description = "A node setting, see docs/reference/settings.md; may be repeated.")
   private List<String> settings = new ArrayList<>();
 
   @Option(names = "--list", description = "Lists the nemeses and ends.")
@@ -385,7 +385,7 @@ final class ChaosCommand implements Callable<Integer> {
     if (dir != null && Files.exists(dir)) {
       throw bad("--dir " + dir + " exists; name a new directory");
     }
-    ClusterWish.checkSettings(settings);
+    ClusterRequest.checkSettings(settings);
   }
 
   private static OpsException bad(String message) {
@@ -421,7 +421,7 @@ final class ChaosCommand implements Callable<Integer> {
       return new DockerCluster(
           root, new DockerCluster.Options(image, nodes, shards, all), console.nanoClock());
     }
-    ClusterWish wish = ClusterWish.exactly(nodes, FreePorts.from(FIRST_PORT, PORTS), shards);
+    ClusterRequest wish = ClusterRequest.exactly(nodes, FreePorts.from(FIRST_PORT, PORTS), shards);
     return ProcessCluster.open(
         root,
         cloud == null ? wish : wish.withTls(),

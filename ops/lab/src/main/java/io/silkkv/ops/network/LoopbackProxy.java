@@ -32,12 +32,12 @@ public final class LoopbackProxy {
       Random random)
       throws IOException {
     InetAddress behind = InetAddress.getAllByName(LISTEN_HOST)[0];
-    List<TcpProxy.Door> doors = new ArrayList<>();
+    List<TcpProxy.Listener> doors = new ArrayList<>();
     for (var node : addresses.entrySet()) {
       for (String address : node.getValue()) {
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         doors.add(
-            new TcpProxy.Door(
+            new TcpProxy.Listener(
                 node.getKey(),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                 new InetSocketAddress(behind, port)));

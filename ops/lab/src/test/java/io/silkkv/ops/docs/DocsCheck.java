@@ -1,6 +1,6 @@
 package io.silkkv.ops.docs;
 
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.silkkv.ops.docs;
 import io.silkkv.engine.setting.Catalog;
 import io.silkkv.engine.setting.Declaration;
 import io.silkkv.engine.setting.SilkSettings;
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

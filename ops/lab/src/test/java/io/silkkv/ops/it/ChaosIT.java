@@ -12,7 +12,7 @@ import io.silkkv.ops.chaos.report.ChaosText;
 import io.silkkv.ops.chaos.run.ChaosPlan;
 import io.silkkv.ops.chaos.run.ChaosResult;
 import io.silkkv.ops.chaos.run.ChaosRun;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,7 +136,7 @@ class ChaosIT {
     try (ProcessCluster cluster =
         ProcessCluster.open(
             dir.resolve("cluster"),
-            ClusterWish.exactly(5, TestPorts.inARow(50), 32),
+            ClusterRequest.exactly(5, TestPorts.inARow(50), 32),
             new ProcessCluster.Options(SETTINGS, 0, TestCluster.launcher(), seed),
             System::nanoTime)) {
       run(cluster, List.of(nemeses), 8, seed);

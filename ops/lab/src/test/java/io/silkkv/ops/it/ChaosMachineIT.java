@@ -5,7 +5,7 @@ import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +41,7 @@ class ChaosMachineIT {
     try (ProcessCluster cluster =
         ProcessCluster.open(
             dir.resolve("cluster"),
-            ClusterWish.exactly(3, TestPorts.inARow(30), 2),
+            ClusterRequest.exactly(3, TestPorts.inARow(30), 2),
             new ProcessCluster.Options(ChaosIT.SETTINGS, DISK_BYTES, TestCluster.launcher(), seed),
             System::nanoTime)) {
       ChaosIT.run(cluster, NEMESES, seconds, seed);

@@ -8,8 +8,8 @@ import io.silkkv.client.KvClient;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
-import io.silkkv.ops.local.ClusterWish;
-import io.silkkv.testkit.internal.network.Delays;
+import io.silkkv.ops.local.ClusterRequest;
+import io.silkkv.testkit.internal.network.DegradableNetwork;
 import io.silkkv.v1.ReplicaStatus;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class FullLinksIT {
     try (ProcessCluster cluster =
         ProcessCluster.open(
             dir.resolve("cluster"),
-            ClusterWish.exactly(3, TestPorts.inARow(30), 1),
+            ClusterRequest.exactly(3, TestPorts.inARow(30), 1),
             new ProcessCluster.Options(List.of(), 0, TestCluster.launcher(), 1),
             System::nanoTime)) {
       cluster.start();
@@ -48,7 +48,7 @@ class FullLinksIT {
                   .deadline(Duration.ofMinutes(2))
                   .build()) {
         client.put("first", "leaders are there");
-        Delays delays = cluster.delays().orElseThrow();
+        DegradableNetwork delays = cluster.delays().orElseThrow();
         for (String from : cluster.nodes()) {
           for (String to : cluster.nodes()) {
             delays.thin(from, to, BYTES_PER_SECOND);

@@ -10,8 +10,8 @@ import io.silkkv.ops.device.HeldFault;
 import io.silkkv.ops.device.Leftovers;
 import io.silkkv.ops.device.RamDisk;
 import io.silkkv.ops.local.ClusterDirectory;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.ClusterSpec;
-import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.ops.network.LoopbackProxy;
 import io.silkkv.testkit.internal.network.TcpProxy;
@@ -79,7 +79,7 @@ final class Incidents {
 
   Incidents(Path dir, Leftovers leftovers) throws IOException, InterruptedException {
     Path root = dir.resolve("cluster");
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    ClusterRequest wish = ClusterRequest.exactly(3, TestPorts.inARow(30), 1);
     cluster =
         TestCluster.notStarted(
             root,

@@ -7,7 +7,7 @@ import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.device.CpuGroup;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,8 +55,8 @@ class OverloadIT {
     }
   }
 
-  private static ClusterWish oneNode() throws IOException {
-    return ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+  private static ClusterRequest oneNode() throws IOException {
+    return ClusterRequest.exactly(1, TestPorts.inARow(10), 1);
   }
 
   /** Returns the node's address. */

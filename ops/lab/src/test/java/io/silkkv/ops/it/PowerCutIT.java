@@ -8,7 +8,7 @@ import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.chaos.sabotage.SabotageAgent;
 import io.silkkv.ops.chaos.sabotage.SabotagedLauncher;
 import io.silkkv.ops.device.RamDisk;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ class PowerCutIT {
     try {
       disk.create(256 << 20);
       Path root = disk.directory().resolve("cluster");
-      ClusterWish wish = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+      ClusterRequest wish = ClusterRequest.exactly(1, TestPorts.inARow(10), 1);
       try (TestCluster cluster = TestCluster.start(root, wish, launcher, SETTINGS)) {
         cluster.client().put("first", "before the last sync");
         Programs.output(dir, "sync", "--file-system", root.toString());

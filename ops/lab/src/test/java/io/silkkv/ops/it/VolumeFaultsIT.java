@@ -9,7 +9,7 @@ import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Tool;
 import io.silkkv.ops.device.Leftovers;
 import io.silkkv.ops.device.RamDisk;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.v1.VolumeStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class VolumeFaultsIT {
 
   @Test
   void theNodeStaysUpAndItsReplicasHeal() throws Exception {
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 2);
+    ClusterRequest wish = ClusterRequest.exactly(3, TestPorts.inARow(30), 2);
     try (Leftovers leftovers = new Leftovers(message -> Assertions.fail(message))) {
       for (String name : List.of("b", "c", "d")) {
         RamDisk disk =

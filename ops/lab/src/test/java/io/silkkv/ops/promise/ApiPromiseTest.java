@@ -2,7 +2,7 @@ package io.silkkv.ops.promise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.node.config.Setting;
+import io.silkkv.node.platform.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.silkkv.engine.NativeLibraries;
+import io.silkkv.engine.tools.NativeLibraries;
 import io.silkkv.ops.backup.store.ObjectStore;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -50,7 +50,7 @@ public final class Archive {
   private static final int MAX_OBJECT_BYTES = 64 << 20;
   private static final int COMPRESSION_LEVEL = 1;
 
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
 
   /** Takes changes, those of one key in their order. */
   public interface ChangeSink {
@@ -60,7 +60,7 @@ public final class Archive {
     void accept(WatchChange change, Instant madeBy) throws IOException;
   }
 
-  Archive(Catalog catalog) {
+  Archive(BackupCatalog catalog) {
     this.catalog = catalog;
   }
 

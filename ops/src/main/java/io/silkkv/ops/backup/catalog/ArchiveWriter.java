@@ -13,11 +13,11 @@ import java.util.function.UnaryOperator;
  * Thread-safe.
  */
 public final class ArchiveWriter implements AutoCloseable {
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final Lease lease;
   private final AtomicLong segments = new AtomicLong();
 
-  ArchiveWriter(Catalog catalog) {
+  ArchiveWriter(BackupCatalog catalog) {
     this.catalog = catalog;
     this.lease = Lease.take(catalog.store(), Lease.Kind.FOLLOW, catalog.runtime());
     boolean begun = false;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * One consistent cut through all shards of a cluster.
  *
- * @param foundingId see {@link io.silkkv.router.ShardMap#foundingId}
+ * @param incarnationId see {@link io.silkkv.router.ShardMap#incarnationId}
  * @param featureLevel of the cluster; bounds the formats of the files
  * @param shards in key order; they cover every key once
  * @param access users and roles; empty for none
@@ -21,7 +21,7 @@ public record Backup(
     String id,
     Instant taken,
     String clusterId,
-    String foundingId,
+    String incarnationId,
     int featureLevel,
     List<Shard> shards,
     ByteString access,
@@ -91,15 +91,15 @@ public record Backup(
       String id,
       Instant taken,
       String clusterId,
-      String foundingId,
+      String incarnationId,
       int featureLevel,
       List<Shard> shards,
       ByteString access) {
-    this(id, taken, clusterId, foundingId, featureLevel, shards, access, Duration.ZERO);
+    this(id, taken, clusterId, incarnationId, featureLevel, shards, access, Duration.ZERO);
   }
 
   public Backup withSpacing(Duration least) {
-    return new Backup(id, taken, clusterId, foundingId, featureLevel, shards, access, least);
+    return new Backup(id, taken, clusterId, incarnationId, featureLevel, shards, access, least);
   }
 
   /** The files of all shards. */

@@ -2,7 +2,7 @@ package io.silkkv.ops.backup.catalog;
 
 import static io.silkkv.ops.backup.catalog.BackupHistory.CLOCK_TOLERANCE;
 
-import io.silkkv.ops.backup.catalog.Catalog.Summary;
+import io.silkkv.ops.backup.catalog.BackupCatalog.Summary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.silkkv.ops.backup.catalog;
 
-import io.silkkv.ops.backup.catalog.Catalog.Summary;
+import io.silkkv.ops.backup.catalog.BackupCatalog.Summary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,14 +59,14 @@ public final class BackupHistory {
   }
 
   /** Like {@link #doubt()}, for one cluster. */
-  public Optional<String> doubt(String foundingId) {
-    return doubtAmong(newest().stream().filter(it -> it.foundingId().equals(foundingId)).toList());
+  public Optional<String> doubt(String incarnationId) {
+    return doubtAmong(newest().stream().filter(it -> it.incarnationId().equals(incarnationId)).toList());
   }
 
   private static Optional<String> doubtAmong(List<Summary> newest) {
     for (Summary one : newest) {
       for (Summary other : newest) {
-        if (one.foundingId().equals(other.foundingId()) && one.id().compareTo(other.id()) < 0) {
+        if (one.incarnationId().equals(other.incarnationId()) && one.id().compareTo(other.id()) < 0) {
           return Optional.of(
               "backup "
                   + other.id()
@@ -88,7 +88,7 @@ public final class BackupHistory {
 
   private boolean replaces(Summary newer, Summary older) {
     if (newer.id().compareTo(older.id()) > 0) {
-      return newer.foundingId().equals(older.foundingId())
+      return newer.incarnationId().equals(older.incarnationId())
           && newer.sequences().covers(older.sequences());
     }
     return hasLaterWrites(newer, older)
@@ -97,7 +97,7 @@ public final class BackupHistory {
 
   private static boolean hasLaterWrites(Summary one, Summary other) {
     return one.sequences().exceeds(other.sequences())
-        && one.foundingId().equals(other.foundingId());
+        && one.incarnationId().equals(other.incarnationId());
   }
 
   /** Whether it is dated in the future, by this machine's clock. */

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * the uploaded files. Fails with {@link OpsException}. Thread-safe.
  */
 public final class BackupWriter implements AutoCloseable {
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final List<String> earlierIds;
   private final Lease lease;
   private final Consumer<String> notices;
@@ -27,7 +27,7 @@ public final class BackupWriter implements AutoCloseable {
   /** By hash. */
   private final Set<String> uploaded = ConcurrentHashMap.newKeySet();
 
-  BackupWriter(Catalog catalog, List<String> earlierIds, Lease lease, Consumer<String> notices)
+  BackupWriter(BackupCatalog catalog, List<String> earlierIds, Lease lease, Consumer<String> notices)
       throws IOException {
     this.catalog = catalog;
     this.earlierIds = earlierIds;
@@ -65,7 +65,7 @@ public final class BackupWriter implements AutoCloseable {
     try {
       byte[] description = Description.encode(backup, isBase, catalog.keyring().encryption());
       confirm(backup);
-      catalog.store().put(Catalog.descriptionPath(backup.id()), description);
+      catalog.store().put(BackupCatalog.descriptionPath(backup.id()), description);
       // If its lock looked expired, a prune may have begun between the two steps. Only a clock
       // could rule that out. Later prunes see the description.
       confirm(backup);
@@ -86,7 +86,7 @@ public final class BackupWriter implements AutoCloseable {
     StoredFiles stored = catalog.files();
     for (Backup.File file : backup.files()) {
       if (stored.find(file).isEmpty()) {
-        catalog.store().delete(Catalog.descriptionPath(backup.id()));
+        catalog.store().delete(BackupCatalog.descriptionPath(backup.id()));
         throw new IOException(
             catalog.paths(file).get(0) + " was deleted during the backup; run it again");
       }

@@ -60,8 +60,8 @@ final class Description {
     json.addProperty("id", backup.id());
     json.addProperty("taken", backup.taken().toString());
     json.addProperty("cluster", backup.clusterId());
-    if (!backup.foundingId().equals(backup.clusterId())) {
-      json.addProperty("founding", backup.foundingId());
+    if (!backup.incarnationId().equals(backup.clusterId())) {
+      json.addProperty("founding", backup.incarnationId());
     }
     json.addProperty("featureLevel", backup.featureLevel());
     json.addProperty("access", hex(backup.access()));
@@ -82,7 +82,7 @@ final class Description {
     outer.addProperty("format", FORMAT);
     outer.addProperty("secret", encryption.secretIds().get(0));
     byte[] encrypted =
-        encryption.encrypt(Catalog.descriptionPath(backup.id()), json.toString().getBytes(UTF_8));
+        encryption.encrypt(BackupCatalog.descriptionPath(backup.id()), json.toString().getBytes(UTF_8));
     outer.addProperty("encrypted", Base64.getEncoder().encodeToString(encrypted));
     return sealed(outer);
   }
@@ -168,7 +168,7 @@ final class Description {
     }
     var stored =
         new ByteArrayInputStream(Base64.getDecoder().decode(json.get("encrypted").getAsString()));
-    try (InputStream in = encryption.decrypting(Catalog.descriptionPath(id), stored)) {
+    try (InputStream in = encryption.decrypting(BackupCatalog.descriptionPath(id), stored)) {
       return JsonParser.parseString(new String(in.readAllBytes(), UTF_8)).getAsJsonObject();
     }
   }

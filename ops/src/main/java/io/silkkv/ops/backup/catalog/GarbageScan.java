@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * thread.
  */
 final class GarbageScan {
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
 
   /** The sizes of the files that can go, by path. */
   private final Map<String, Long> files;
@@ -36,7 +36,7 @@ final class GarbageScan {
   /**
    * @throws OpsException if it cannot tell what a remaining backup or point needs
    */
-  GarbageScan(Catalog catalog, Set<String> gone) throws IOException {
+  GarbageScan(BackupCatalog catalog, Set<String> gone) throws IOException {
     this.catalog = catalog;
     // The key first. Then files and points, before the descriptions that must account for them.
     var unused = catalog.ids();
@@ -57,7 +57,7 @@ final class GarbageScan {
   }
 
   /** The runs that have segments. */
-  static Set<String> runs(Catalog catalog) throws IOException {
+  static Set<String> runs(BackupCatalog catalog) throws IOException {
     Set<String> runs = new TreeSet<>();
     catalog
         .store()

@@ -28,7 +28,7 @@ public final class Keyring {
   private static final Pattern NAME = Pattern.compile("([0-9a-f-]{36})_([0-9a-f]{8})\\.key");
   private static final int MAX_OBJECT_BYTES = 64 << 10;
 
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final @Nullable BackupKey key;
 
   /** As of the last listing; null before the first. */
@@ -44,11 +44,11 @@ public final class Keyring {
 
   private record Entry(String secretId, String keyId) {
     String path() {
-      return Catalog.BACKUPS + "/" + secretId + "_" + keyId + ".key";
+      return BackupCatalog.BACKUPS + "/" + secretId + "_" + keyId + ".key";
     }
   }
 
-  Keyring(Catalog catalog, @Nullable BackupKey key) {
+  Keyring(BackupCatalog catalog, @Nullable BackupKey key) {
     this.catalog = catalog;
     this.key = key;
   }
@@ -56,7 +56,7 @@ public final class Keyring {
   /** Lists the folder of the descriptions, and refuses a key that does not fit it. */
   synchronized List<String> list() throws IOException {
     List<String> names =
-        catalog.store().list(Catalog.BACKUPS).stream()
+        catalog.store().list(BackupCatalog.BACKUPS).stream()
             .map(ObjectStore.Item::name)
             .sorted()
             .toList();
@@ -73,7 +73,7 @@ public final class Keyring {
       }
       encryption = Encryption.NONE;
     } else if (found.isEmpty()) {
-      if (encryption != null || names.stream().anyMatch(Catalog.DESCRIPTION.asMatchPredicate())) {
+      if (encryption != null || names.stream().anyMatch(BackupCatalog.DESCRIPTION.asMatchPredicate())) {
         throw notEncrypted();
       }
     } else if (!found.equals(entries)) {
@@ -143,7 +143,7 @@ public final class Keyring {
     if (encryption != null || key == null) {
       return;
     }
-    if (catalog.store().list(Catalog.FILES).isEmpty()) {
+    if (catalog.store().list(BackupCatalog.FILES).isEmpty()) {
       try {
         store(DataKeys.generate(), key);
       } catch (GeneralSecurityException e) {

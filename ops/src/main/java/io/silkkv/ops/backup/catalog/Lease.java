@@ -108,7 +108,7 @@ final class Lease implements AutoCloseable {
   }
 
   /** A lock on one backup, which is first written by {@link #writeAndList}. */
-  static Lease take(Catalog catalog, Kind kind, String backupId) {
+  static Lease take(BackupCatalog catalog, Kind kind, String backupId) {
     return new Lease(catalog.store(), kind, "_" + backupId, catalog.runtime());
   }
 
@@ -124,7 +124,7 @@ final class Lease implements AutoCloseable {
   }
 
   /** The locks without a write, which leaves their age to this machine's clock. */
-  static Locks peek(Catalog catalog) throws IOException {
+  static Locks peek(BackupCatalog catalog) throws IOException {
     return new Locks(
         catalog.store().list(LOCKS), catalog.runtime().clock().instant().minus(EXPIRY));
   }

@@ -59,7 +59,7 @@ final class MarkedStore implements ObjectStore {
   void mark(Supplier<UUID> chance) throws IOException {
     if (markers().isEmpty()) {
       String name = PREFIX + chance.get();
-      put(Catalog.BACKUPS + "/" + name, new byte[0]);
+      put(BackupCatalog.BACKUPS + "/" + name, new byte[0]);
       learn(List.of(name));
     }
   }
@@ -69,9 +69,9 @@ final class MarkedStore implements ObjectStore {
       markers = names.stream().filter(MARKER.asMatchPredicate()).sorted().toList();
       signs =
           (markers.isEmpty()
-                  ? names.stream().filter(Catalog.DESCRIPTION.asMatchPredicate())
+                  ? names.stream().filter(BackupCatalog.DESCRIPTION.asMatchPredicate())
                   : markers.stream())
-              .map(name -> Catalog.BACKUPS + "/" + name)
+              .map(name -> BackupCatalog.BACKUPS + "/" + name)
               .toList();
     }
   }
@@ -166,7 +166,7 @@ final class MarkedStore implements ObjectStore {
   @Override
   public List<Item> list(String folder) throws IOException {
     List<Item> items = confirmed(() -> store.list(folder));
-    if (folder.equals(Catalog.BACKUPS)) {
+    if (folder.equals(BackupCatalog.BACKUPS)) {
       learn(items.stream().map(Item::name).toList());
     }
     return items;

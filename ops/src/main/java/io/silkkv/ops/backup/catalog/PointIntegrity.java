@@ -13,14 +13,14 @@ import java.util.function.Predicate;
  * {@link OpsException}. Not thread-safe.
  */
 final class PointIntegrity implements Predicate<PointName> {
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final StoredSegments segments;
   private final Set<String> intactBases = new HashSet<>();
 
   /**
    * @param pieces it may be asked of their points
    */
-  PointIntegrity(Catalog catalog, List<List<PointName>> pieces) {
+  PointIntegrity(BackupCatalog catalog, List<List<PointName>> pieces) {
     this.catalog = catalog;
     this.segments = new StoredSegments(catalog);
     ParallelFetch ahead = new ParallelFetch(catalog.runtime());

@@ -26,12 +26,12 @@ record PointPosition(
   /**
    * @param backups stand in, by their dates, for what a point of release 0.4.0 has seen
    */
-  static PointPosition of(PointName name, RestorePoint point, List<Catalog.Summary> backups) {
+  static PointPosition of(PointName name, RestorePoint point, List<BackupCatalog.Summary> backups) {
     String lastBackupId =
         point.getLastBackupId().isEmpty()
             ? backups.stream()
                 .filter(backup -> !backup.taken().isAfter(name.taken()))
-                .map(Catalog.Summary::id)
+                .map(BackupCatalog.Summary::id)
                 .reduce(name.base(), BinaryOperator.maxBy(Comparator.naturalOrder()))
             : point.getLastBackupId();
     return new PointPosition(

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param next the first point of a range that goes on without a gap, if there is one
  */
-record PointRange(String foundingId, List<PointName> points, @Nullable PointName next) {
+record PointRange(String incarnationId, List<PointName> points, @Nullable PointName next) {
   /**
    * By their first dates. They overlap where two followers ran, or a clock was set back.
    *
@@ -24,11 +24,11 @@ record PointRange(String foundingId, List<PointName> points, @Nullable PointName
   static List<PointRange> allOf(PointListing points, Map<String, String> clusters) {
     List<PointRange> pieces = new ArrayList<>();
     for (PointSequence strand : points.strands()) {
-      String foundingId = clusters.get(strand.base());
+      String incarnationId = clusters.get(strand.base());
       int from = 0;
-      for (int i = 1; foundingId != null && i <= strand.size(); i++) {
+      for (int i = 1; incarnationId != null && i <= strand.size(); i++) {
         if (i == strand.size() || !goesOn(strand.get(i - 1), strand.get(i))) {
-          pieces.add(new PointRange(foundingId, strand.subList(from, i), null));
+          pieces.add(new PointRange(incarnationId, strand.subList(from, i), null));
           from = i;
         }
       }
@@ -53,7 +53,7 @@ record PointRange(String foundingId, List<PointName> points, @Nullable PointName
         i < firsts.size() && !firsts.get(i).taken().isAfter(last.reach());
         i++) {
       if (goesOn(last, firsts.get(i))) {
-        return new PointRange(foundingId, points, firsts.get(i));
+        return new PointRange(incarnationId, points, firsts.get(i));
       }
     }
     return this;

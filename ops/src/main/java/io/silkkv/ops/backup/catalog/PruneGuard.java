@@ -19,7 +19,7 @@ public final class PruneGuard implements AutoCloseable {
    * A reader needs no permission to write, and no free space. Without them it holds nothing, and
    * says so.
    */
-  public static PruneGuard toRead(Catalog catalog, String id, Consumer<String> notices) {
+  public static PruneGuard toRead(BackupCatalog catalog, String id, Consumer<String> notices) {
     Lease lease = Lease.take(catalog, Lease.Kind.READ, id);
     try {
       lease.awaitNoPrune(id, notices);
@@ -39,7 +39,7 @@ public final class PruneGuard implements AutoCloseable {
    *
    * @throws OpsException if the destination does not take the lock
    */
-  public static PruneGuard asBase(Catalog catalog, String id, Consumer<String> notices) {
+  public static PruneGuard asBase(BackupCatalog catalog, String id, Consumer<String> notices) {
     Lease lease = Lease.take(catalog, Lease.Kind.BASE, id);
     try {
       lease.awaitNoPrune(id, notices);

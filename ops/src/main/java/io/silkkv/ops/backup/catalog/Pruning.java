@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * step. Used once, by one thread.
  */
 public final class Pruning {
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final Consumer<String> notices;
 
   /** Named backups first, then the expired ones, oldest first. Without those that it has spared. */
@@ -37,7 +37,7 @@ public final class Pruning {
   }
 
   /** Of named backups. */
-  public Pruning(Catalog catalog, List<String> named) {
+  public Pruning(BackupCatalog catalog, List<String> named) {
     this(catalog, named, null, notice -> {});
   }
 
@@ -47,7 +47,7 @@ public final class Pruning {
    * @param notices notified why backups stay
    */
   public Pruning(
-      Catalog catalog, List<String> named, @Nullable Retention keep, Consumer<String> notices) {
+      BackupCatalog catalog, List<String> named, @Nullable Retention keep, Consumer<String> notices) {
     this.catalog = catalog;
     this.notices = notices;
     toDelete.addAll(new TreeSet<>(named));
@@ -124,7 +124,7 @@ public final class Pruning {
       for (PointName point : points) {
         delete(lease, point.path());
       }
-      delete(lease, Catalog.descriptionPath(id));
+      delete(lease, BackupCatalog.descriptionPath(id));
       return true;
     }
   }

@@ -1,6 +1,6 @@
 package io.silkkv.ops.backup.catalog;
 
-import io.silkkv.ops.backup.catalog.Catalog.Summary;
+import io.silkkv.ops.backup.catalog.BackupCatalog.Summary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public record Retention(int last, Duration within) {
    *
    * @param notices notified of backups that stay because a clock may be wrong
    */
-  public List<String> expired(Catalog catalog, List<String> going, Consumer<String> notices) {
+  public List<String> expired(BackupCatalog catalog, List<String> going, Consumer<String> notices) {
     BackupHistory history = catalog.historyWithout(going);
     Map<String, Duration> ages = BackupAges.of(history);
     Predicate<Summary> complete = completeness(catalog);
@@ -96,23 +96,23 @@ public record Retention(int last, Duration within) {
     Map<String, Instant> counted = new HashMap<>();
     Map<String, Instant> covered = new HashMap<>();
     for (Summary backup : history.backups()) {
-      Instant before = counted.get(backup.foundingId());
+      Instant before = counted.get(backup.incarnationId());
       Instant end = reach.get(backup.id());
       if (end != null) {
-        covered.put(backup.foundingId(), end);
+        covered.put(backup.incarnationId(), end);
       }
       if (end == null
           && !backup.spacing().isZero()
-          && covered.getOrDefault(backup.foundingId(), Instant.MIN).isAfter(backup.taken())) {
+          && covered.getOrDefault(backup.incarnationId(), Instant.MIN).isAfter(backup.taken())) {
         uncounted.add(backup.id());
       } else if (before != null
           && !backup.spacing().isZero()
           && backup.taken().isBefore(before.plus(backup.spacing()))) {
         uncounted.add(backup.id());
         // A date in the future must not keep all later bases from counting.
-        counted.put(backup.foundingId(), Collections.min(List.of(before, backup.taken())));
+        counted.put(backup.incarnationId(), Collections.min(List.of(before, backup.taken())));
       } else {
-        counted.put(backup.foundingId(), backup.taken());
+        counted.put(backup.incarnationId(), backup.taken());
       }
     }
     return uncounted;
@@ -148,10 +148,10 @@ public record Retention(int last, Duration within) {
 
   /** A cluster's latest point stays until a backup has all its writes, and following has ended. */
   private static Set<String> basesOfLatest(
-      Catalog catalog, BackupHistory history, PointListing points) {
+      BackupCatalog catalog, BackupHistory history, PointListing points) {
     Timeline timeline = new Timeline(catalog, history, points);
     Set<String> bases = new HashSet<>();
-    for (String cluster : history.backups().stream().map(Summary::foundingId).distinct().toList()) {
+    for (String cluster : history.backups().stream().map(Summary::incarnationId).distinct().toList()) {
       timeline
           .latestOf(cluster)
           .filter(latest -> !isOutdated(catalog, history, cluster, latest))
@@ -161,18 +161,18 @@ public record Retention(int last, Duration within) {
   }
 
   private static boolean isOutdated(
-      Catalog catalog, BackupHistory history, String cluster, PointName latest) {
+      BackupCatalog catalog, BackupHistory history, String cluster, PointName latest) {
     Optional<RangeSequences> reached = catalog.archive().tryRead(latest).map(RangeSequences::new);
     return history.backups().stream()
         .anyMatch(
             backup ->
-                backup.foundingId().equals(cluster)
+                backup.incarnationId().equals(cluster)
                     && backup.taken().isAfter(latest.reach().plus(BackupHistory.CLOCK_TOLERANCE))
                     && reached.map(backup.sequences()::covers).orElse(true));
   }
 
   /** Reads each description at most once. */
-  private static Predicate<Summary> completeness(Catalog catalog) {
+  private static Predicate<Summary> completeness(BackupCatalog catalog) {
     StoredFiles stored = catalog.listFiles();
     Map<String, Boolean> known = new HashMap<>();
     return backup ->

@@ -39,7 +39,7 @@ final class StoredFiles {
   /** By path, in a map of the caller's own. */
   Map<String, Long> sizes() {
     Map<String, Long> sizes = new HashMap<>();
-    items.forEach((name, item) -> sizes.put(Catalog.FILES + "/" + name, item.bytes()));
+    items.forEach((name, item) -> sizes.put(BackupCatalog.FILES + "/" + name, item.bytes()));
     return sizes;
   }
 }

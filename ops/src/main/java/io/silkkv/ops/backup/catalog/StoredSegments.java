@@ -25,7 +25,7 @@ final class StoredSegments {
 
   private static final int ABSENT = -1;
 
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final Map<String, Run> runs = new TreeMap<>();
 
   /** The wanted segments of one run, and any between them. */
@@ -39,11 +39,11 @@ final class StoredSegments {
 
   private record Page(String run, long first, long end) {}
 
-  StoredSegments(Catalog catalog) {
+  StoredSegments(BackupCatalog catalog) {
     this.catalog = catalog;
   }
 
-  static StoredSegments of(Catalog catalog, SegmentChain chain) {
+  static StoredSegments of(BackupCatalog catalog, SegmentChain chain) {
     StoredSegments stored = new StoredSegments(catalog);
     stored.want(chain);
     stored.load();
@@ -85,7 +85,7 @@ final class StoredSegments {
   }
 
   /** The segments of a run from {@code first} to before {@code end} that have their usual names. */
-  static List<SegmentId.Listed> find(Catalog catalog, String run, long first, long end) {
+  static List<SegmentId.Listed> find(BackupCatalog catalog, String run, long first, long end) {
     NavigableSet<String> names = new TreeSet<>();
     LongStream.range(first, end).forEach(number -> names.add(new SegmentId(run, number).name()));
     try {
@@ -98,7 +98,7 @@ final class StoredSegments {
   }
 
   static void scan(
-      Catalog catalog, List<ObjectStore.Range> ranges, Consumer<SegmentId.Listed> sink) {
+      BackupCatalog catalog, List<ObjectStore.Range> ranges, Consumer<SegmentId.Listed> sink) {
     try {
       if (!ranges.isEmpty()) {
         catalog

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * dates, and only the ends of runs can be the latest. Fails with {@link OpsException}. Thread-safe.
  */
 public final class Timeline {
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final BackupHistory history;
-  private final List<Catalog.Summary> backups;
+  private final List<BackupCatalog.Summary> backups;
   private final PointListing points;
 
   /** The incarnation id of each backup. */
@@ -33,16 +33,16 @@ public final class Timeline {
   private final List<PointRange> pieces;
 
   /** Offers no point whose base is not among the backups. */
-  public Timeline(Catalog catalog, BackupHistory history, PointListing points) {
+  public Timeline(BackupCatalog catalog, BackupHistory history, PointListing points) {
     this.catalog = catalog;
     this.history = history;
     this.backups = history.backups();
     this.points = points;
-    backups.forEach(backup -> clusters.put(backup.id(), backup.foundingId()));
+    backups.forEach(backup -> clusters.put(backup.id(), backup.incarnationId()));
     this.pieces = PointRange.allOf(points, clusters);
   }
 
-  public static Timeline of(Catalog catalog) {
+  public static Timeline of(BackupCatalog catalog) {
     return new Timeline(catalog, catalog.history(), catalog.archive().points());
   }
 
@@ -52,15 +52,15 @@ public final class Timeline {
   }
 
   /** The last date of a cluster's points. */
-  public Optional<Instant> lastDateOf(String foundingId) {
-    return piecesOf(foundingId).stream()
+  public Optional<Instant> lastDateOf(String incarnationId) {
+    return piecesOf(incarnationId).stream()
         .map(piece -> piece.last().taken())
         .max(Comparator.naturalOrder());
   }
 
   /** The point with the latest state of a cluster, or a damaged one that may have it. */
-  public Optional<PointName> latestOf(String foundingId) {
-    List<PointName> ends = points.lastOfRuns(base -> foundingId.equals(clusters.get(base)));
+  public Optional<PointName> latestOf(String incarnationId) {
+    List<PointName> ends = points.lastOfRuns(base -> incarnationId.equals(clusters.get(base)));
     AtomicReference<@Nullable PointPosition> best = new AtomicReference<>();
     List<PointName> unreadable = new ArrayList<>();
     new ParallelFetch(catalog.runtime())
@@ -98,7 +98,7 @@ public final class Timeline {
           && known.get().cluster().equals(other.get().cluster())) {
         latest =
             known.get().precedes(other.get())
-                    && catalog.read(stray.base()).foundingId().equals(cluster)
+                    && catalog.read(stray.base()).incarnationId().equals(cluster)
                 ? stray
                 : latest;
       }
@@ -110,14 +110,14 @@ public final class Timeline {
    * The point that has a cluster's newest state; empty if a backup has that. Fails if that state
    * may be one whose description is lost or unreadable, or if it is in doubt.
    */
-  public Optional<PointName> newestOf(String foundingId) {
-    List<Catalog.Summary> newest = newestBackupsOf(foundingId);
+  public Optional<PointName> newestOf(String incarnationId) {
+    List<BackupCatalog.Summary> newest = newestBackupsOf(incarnationId);
     Optional<PointName> point =
-        Optional.of(foundingId)
+        Optional.of(incarnationId)
             .filter(cluster -> !piecesOf(cluster).isEmpty())
             .map(this::latest)
             .filter(latest -> newest.stream().noneMatch(backup -> replaces(backup, latest)));
-    Catalog.Summary backup = newest.get(newest.size() - 1);
+    BackupCatalog.Summary backup = newest.get(newest.size() - 1);
     Instant taken = point.map(PointName::taken).orElse(backup.taken());
     String lastSeen =
         point
@@ -133,8 +133,8 @@ public final class Timeline {
     return point;
   }
 
-  private List<Catalog.Summary> newestBackupsOf(String foundingId) {
-    return history.newest().stream().filter(it -> it.foundingId().equals(foundingId)).toList();
+  private List<BackupCatalog.Summary> newestBackupsOf(String incarnationId) {
+    return history.newest().stream().filter(it -> it.incarnationId().equals(incarnationId)).toList();
   }
 
   /**
@@ -142,7 +142,7 @@ public final class Timeline {
    * wrong. But a backup that came later in every other respect and lacks writes shows that they
    * were taken back, and only the user knows which past is wanted.
    */
-  private boolean replaces(Catalog.Summary backup, PointName name) {
+  private boolean replaces(BackupCatalog.Summary backup, PointName name) {
     if (backup.id().compareTo(name.base()) <= 0) {
       return false;
     }
@@ -173,14 +173,14 @@ public final class Timeline {
    * The users and roles of a cluster's newest backups, and of the last readable point of each run.
    * The newest that the destination has are among them.
    */
-  public List<ByteString> lastAccessOf(String foundingId) {
+  public List<ByteString> lastAccessOf(String incarnationId) {
     List<ByteString> found = new ArrayList<>();
-    for (Catalog.Summary backup : newestBackupsOf(foundingId)) {
+    for (BackupCatalog.Summary backup : newestBackupsOf(incarnationId)) {
       catalog.tryRead(backup.id(), problem -> {}).map(Backup::access).ifPresent(found::add);
     }
     new ParallelFetch(catalog.runtime())
         .forEach(
-            points.lastOfRuns(base -> foundingId.equals(clusters.get(base))),
+            points.lastOfRuns(base -> incarnationId.equals(clusters.get(base))),
             this::lastReadableUpTo,
             (name, point) -> point.map(RestorePoint::getAccess).ifPresent(found::add));
     return found;
@@ -201,7 +201,7 @@ public final class Timeline {
   /** The last date of any backup or point. */
   public Optional<Instant> lastDate() {
     return Stream.concat(
-            backups.stream().map(Catalog.Summary::taken),
+            backups.stream().map(BackupCatalog.Summary::taken),
             pieces.stream().map(piece -> piece.last().taken()))
         .max(Comparator.naturalOrder());
   }
@@ -210,17 +210,17 @@ public final class Timeline {
    * The last point that was taken by a time. A cluster's latest point also serves for one interval
    * after it.
    *
-   * @param foundingId null if only one cluster may have that time
+   * @param incarnationId null if only one cluster may have that time
    */
-  public PointName at(Instant time, @Nullable String foundingId) {
-    List<PointRange> candidates = requirePoints(foundingId);
+  public PointName at(Instant time, @Nullable String incarnationId) {
+    List<PointRange> candidates = requirePoints(incarnationId);
     List<PointRange> around =
         candidates.stream()
             .filter(piece -> piece.covers(time) || endsJustBefore(piece, time))
             .toList();
     if (around.isEmpty()) {
       throw new OpsException(
-          ExitCode.NOT_FOUND, whyNot(candidates, time, foundingId) + "; see 'silkkv backup list'");
+          ExitCode.NOT_FOUND, whyNot(candidates, time, incarnationId) + "; see 'silkkv backup list'");
     }
     requireOneCluster(around);
     return around.size() == 1 ? around.get(0).lastBy(time) : best(around, time);
@@ -231,7 +231,7 @@ public final class Timeline {
     return piece.next() == null
         && time.isAfter(last.taken())
         && !time.isAfter(last.taken().plus(last.interval()))
-        && latestOf(piece.foundingId()).equals(Optional.of(last));
+        && latestOf(piece.incarnationId()).equals(Optional.of(last));
   }
 
   /**
@@ -267,7 +267,7 @@ public final class Timeline {
     return passing.isEmpty() ? all : passing;
   }
 
-  private String whyNot(List<PointRange> candidates, Instant time, @Nullable String foundingId) {
+  private String whyNot(List<PointRange> candidates, Instant time, @Nullable String incarnationId) {
     Optional<Instant> before =
         candidates.stream()
             .map(piece -> piece.last().taken())
@@ -286,24 +286,24 @@ public final class Timeline {
     return time
         + where
         + backups.stream()
-            .filter(backup -> foundingId == null || backup.foundingId().equals(foundingId))
+            .filter(backup -> incarnationId == null || backup.incarnationId().equals(incarnationId))
             .filter(
                 backup ->
                     !backup.taken().isAfter(time)
                         && backup.taken().isAfter(before.orElse(Instant.MIN)))
-            .max(Comparator.comparing(Catalog.Summary::taken))
+            .max(Comparator.comparing(BackupCatalog.Summary::taken))
             .map(backup -> "; the last state before it is --backup " + backup.id())
             .orElse("");
   }
 
-  private List<PointRange> piecesOf(@Nullable String foundingId) {
+  private List<PointRange> piecesOf(@Nullable String incarnationId) {
     return pieces.stream()
-        .filter(piece -> foundingId == null || piece.foundingId().equals(foundingId))
+        .filter(piece -> incarnationId == null || piece.incarnationId().equals(incarnationId))
         .toList();
   }
 
-  private List<PointRange> requirePoints(@Nullable String foundingId) {
-    List<PointRange> found = piecesOf(foundingId);
+  private List<PointRange> requirePoints(@Nullable String incarnationId) {
+    List<PointRange> found = piecesOf(incarnationId);
     if (found.isEmpty()) {
       throw new OpsException(
           ExitCode.NOT_FOUND,
@@ -313,7 +313,7 @@ public final class Timeline {
   }
 
   private static void requireOneCluster(List<PointRange> candidates) {
-    if (candidates.stream().map(PointRange::foundingId).distinct().count() > 1) {
+    if (candidates.stream().map(PointRange::incarnationId).distinct().count() > 1) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
           "there are restore points of several clusters, or of one that was founded again; add --backup ID with any backup of the right one");

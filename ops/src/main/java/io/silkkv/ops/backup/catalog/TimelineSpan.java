@@ -13,7 +13,7 @@ import java.util.Map;
  * @param from the date of its first point; of a gap, that of the point before
  * @param to the date of its last point; of a gap, that of the point after
  */
-public record TimelineSpan(String foundingId, Kind kind, Instant from, Instant to, int points) {
+public record TimelineSpan(String incarnationId, Kind kind, Instant from, Instant to, int points) {
   /** What a restore finds. */
   public enum Kind {
     RESTORABLE,
@@ -31,7 +31,7 @@ public record TimelineSpan(String foundingId, Kind kind, Instant from, Instant t
     Part with(Part later) {
       return new Part(
           new TimelineSpan(
-              span.foundingId,
+              span.incarnationId,
               span.kind,
               span.from,
               max(span.to, later.span.to),
@@ -42,7 +42,7 @@ public record TimelineSpan(String foundingId, Kind kind, Instant from, Instant t
   }
 
   /** By their first dates. */
-  static List<TimelineSpan> allOf(Catalog catalog, List<PointRange> pieces) {
+  static List<TimelineSpan> allOf(BackupCatalog catalog, List<PointRange> pieces) {
     if (pieces.isEmpty()) {
       return List.of();
     }
@@ -69,7 +69,7 @@ public record TimelineSpan(String foundingId, Kind kind, Instant from, Instant t
     PointName next = end < points.size() ? points.get(end) : piece.next();
     return new Part(
         new TimelineSpan(
-            piece.foundingId(), kind, points.get(from).taken(), last.taken(), end - from),
+            piece.incarnationId(), kind, points.get(from).taken(), last.taken(), end - from),
         last.series(),
         next == null ? last.taken() : next.taken());
   }
@@ -95,12 +95,12 @@ public record TimelineSpan(String foundingId, Kind kind, Instant from, Instant t
     Map<String, Instant> reached = new HashMap<>();
     for (Part part : parts) {
       TimelineSpan span = part.span();
-      Instant before = reached.getOrDefault(span.foundingId, span.from);
+      Instant before = reached.getOrDefault(span.incarnationId, span.from);
       if (before.isBefore(span.from)) {
-        spans.add(new TimelineSpan(span.foundingId, Kind.GAP, before, span.from, 0));
+        spans.add(new TimelineSpan(span.incarnationId, Kind.GAP, before, span.from, 0));
       }
       spans.add(span);
-      reached.put(span.foundingId, max(before, part.until()));
+      reached.put(span.incarnationId, max(before, part.until()));
     }
     return spans;
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.LongAccumulator;
  * The segments that runs have stored behind their last points. Fails with {@link OpsException}.
  * Thread-safe.
  */
-record TrailingSegments(Catalog catalog) {
+record TrailingSegments(BackupCatalog catalog) {
   /** Most runs have none or one. */
   private static final int FIRST_PAGE = 4;
 

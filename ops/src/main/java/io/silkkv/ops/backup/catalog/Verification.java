@@ -21,14 +21,14 @@ import java.util.function.LongConsumer;
  * thread-safe.
  */
 public final class Verification {
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final LongConsumer progress;
 
   /** What is wrong with each file read so far, by hash. */
   private final Map<String, Optional<String>> checked = new HashMap<>();
 
   /** Tells {@code progress} the size of each file that it has read. */
-  public Verification(Catalog catalog, LongConsumer progress) {
+  public Verification(BackupCatalog catalog, LongConsumer progress) {
     this.catalog = catalog;
     this.progress = progress;
   }

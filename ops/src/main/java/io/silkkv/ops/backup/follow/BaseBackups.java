@@ -1,8 +1,8 @@
 package io.silkkv.ops.backup.follow;
 
 import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupWriter;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.PruneGuard;
 import io.silkkv.ops.backup.take.BackupRun;
 import io.silkkv.ops.base.CommandRuntime;
@@ -36,7 +36,7 @@ final class BaseBackups implements AutoCloseable {
 
   private final Follower follower;
   private final Follower.Options options;
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final CommandRuntime runtime;
   private final Archiver archiver;
   private final ExtrapolatedClock dates;

@@ -2,7 +2,7 @@ package io.silkkv.ops.backup.follow;
 
 import io.silkkv.ops.backup.catalog.ArchiveWriter;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.catalog.RangeSequences;
 import io.silkkv.ops.backup.take.ClusterClock;
@@ -40,7 +40,7 @@ final class FollowRun implements AutoCloseable {
 
   private final Follower follower;
   private final Follower.Options options;
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final FollowedCluster cluster;
   private final CommandRuntime runtime;
   private final ExtrapolatedClock dates;

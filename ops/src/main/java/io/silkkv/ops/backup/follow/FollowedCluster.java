@@ -1,8 +1,8 @@
 package io.silkkv.ops.backup.follow;
 
 import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupWriter;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.take.BackupRun;
 import io.silkkv.ops.backup.take.ClusterClock;
 import io.silkkv.ops.backup.take.PointCutter;
@@ -35,7 +35,7 @@ public interface FollowedCluster {
     void close();
   }
 
-  String foundingId();
+  String incarnationId();
 
   Continuity continuity() throws InterruptedException;
 
@@ -50,7 +50,7 @@ public interface FollowedCluster {
   PointCutter.Made cut(Duration longestHold, InstantSource dates) throws InterruptedException;
 
   /** Takes a backup, which {@code commit} makes exist. */
-  BackupRun.Result backUp(Catalog catalog, BiConsumer<BackupWriter, Backup> commit)
+  BackupRun.Result backUp(BackupCatalog catalog, BiConsumer<BackupWriter, Backup> commit)
       throws InterruptedException;
 
   /** Tells the cluster what its alerts need. Does not fail. */

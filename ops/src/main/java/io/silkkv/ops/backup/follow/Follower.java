@@ -1,7 +1,7 @@
 package io.silkkv.ops.backup.follow;
 
 import io.grpc.StatusRuntimeException;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.catalog.Timeline;
 import io.silkkv.ops.backup.take.BackupRun;
@@ -23,7 +23,7 @@ import java.util.Optional;
  * its own.
  */
 public record Follower(
-    Catalog catalog, FollowedCluster cluster, Options options, Listener listener) {
+    BackupCatalog catalog, FollowedCluster cluster, Options options, Listener listener) {
   /**
    * What a follower promises, and what it may cost.
    *
@@ -122,8 +122,8 @@ public record Follower(
   }
 
   private Optional<PointName> latestPoint() {
-    String foundingId = cluster.foundingId();
-    return Timeline.of(catalog).latestOf(foundingId);
+    String incarnationId = cluster.incarnationId();
+    return Timeline.of(catalog).latestOf(incarnationId);
   }
 
   private void resume(PointName name) throws InterruptedException {

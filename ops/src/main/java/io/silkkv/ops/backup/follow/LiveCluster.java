@@ -11,8 +11,8 @@ import io.silkkv.client.WatchToken;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.BackupReports;
 import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupWriter;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.take.BackupRun;
 import io.silkkv.ops.backup.take.ClusterClock;
 import io.silkkv.ops.backup.take.PointCutter;
@@ -57,8 +57,8 @@ public final class LiveCluster implements FollowedCluster {
   }
 
   @Override
-  public String foundingId() {
-    return admin.map().shards().foundingId().toString();
+  public String incarnationId() {
+    return admin.map().shards().incarnationId().toString();
   }
 
   @Override
@@ -88,7 +88,7 @@ public final class LiveCluster implements FollowedCluster {
   }
 
   @Override
-  public BackupRun.Result backUp(Catalog catalog, BiConsumer<BackupWriter, Backup> commit)
+  public BackupRun.Result backUp(BackupCatalog catalog, BiConsumer<BackupWriter, Backup> commit)
       throws InterruptedException {
     return bases.into(catalog, commit);
   }

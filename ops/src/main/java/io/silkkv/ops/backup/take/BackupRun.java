@@ -3,8 +3,8 @@ package io.silkkv.ops.backup.take;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.BackupReports;
 import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupWriter;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.ShardMap;
@@ -67,18 +67,18 @@ public final class BackupRun {
    *
    * @throws OpsException when it fails; the next one reuses the files that were copied
    */
-  public Result into(Catalog catalog) throws InterruptedException {
+  public Result into(BackupCatalog catalog) throws InterruptedException {
     return into(catalog, BackupWriter::commit);
   }
 
   /** Takes one backup, which the caller commits in its own way, as the base of restore points. */
-  public Result into(Catalog catalog, BiConsumer<BackupWriter, Backup> commit)
+  public Result into(BackupCatalog catalog, BiConsumer<BackupWriter, Backup> commit)
       throws InterruptedException {
     ShardMap map = admin.map().shards();
     String clusterId = map.clusterId().toString();
-    String foundingId = map.foundingId().toString();
+    String incarnationId = map.incarnationId().toString();
     try (BackupWriter writer = catalog.begin(watcher::note)) {
-      var sources = new Sources(catalog.latestOf(foundingId).map(Backup::shards).orElse(List.of()));
+      var sources = new ReplicaSelector(catalog.latestOf(incarnationId).map(Backup::shards).orElse(List.of()));
       var cutter = new Cutter(admin, sources, nanoTime, clock, watcher::note);
       var rate = new RateLimit(options.bytesPerSecond(), nanoTime);
       long copied = 0;
@@ -93,14 +93,14 @@ public final class BackupRun {
                   writer.newId(made.taken()),
                   made.taken(),
                   clusterId,
-                  foundingId,
+                  incarnationId,
                   level,
                   shards,
                   made.access());
           commit.accept(writer, backup);
           new BackupReports(admin, watcher::note).backup(backup.taken());
           return new Result(backup, copied + copy.copiedBytes(), made.held());
-        } catch (Setback e) {
+        } catch (CutFailedException e) {
           if (cuts == MAX_CUTS) {
             throw givenUp(e);
           }
@@ -111,9 +111,9 @@ public final class BackupRun {
     }
   }
 
-  private static OpsException givenUp(Setback last) {
+  private static OpsException givenUp(CutFailedException last) {
     String why = "no backup was taken: " + last.getMessage();
-    return last.kind() == Setback.Kind.DAMAGED
+    return last.kind() == CutFailedException.Kind.DAMAGED
         ? new OpsException(ExitCode.DAMAGED, why + "; 'silkkv status' shows the repair", last)
         : new OpsException(ExitCode.UNAVAILABLE, why + "; run the command again to resume", last);
   }

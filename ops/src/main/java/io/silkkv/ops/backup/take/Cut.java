@@ -32,12 +32,12 @@ final class Cut implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Cut.class);
 
   private final ShardMap map;
-  private final Sources sources;
+  private final ReplicaSelector sources;
   private final Map<String, CutNode> nodes = new HashMap<>();
   private final Map<CutNode, List<Long>> led = new LinkedHashMap<>();
   private final Map<CutNode, List<Shard>> pinned = new LinkedHashMap<>();
 
-  Cut(UUID id, Function<NodeInfo, Channel> channels, ClusterMap cluster, Sources sources) {
+  Cut(UUID id, Function<NodeInfo, Channel> channels, ClusterMap cluster, ReplicaSelector sources) {
     this.map = cluster.shards();
     this.sources = sources;
     Function<String, CutNode> connect =
@@ -45,7 +45,7 @@ final class Cut implements AutoCloseable {
     for (Shard shard : map.shards()) {
       String leaderId = cluster.leaders().get(shard.shardId());
       if (leaderId == null) {
-        throw new Setback(Setback.Kind.CHANGED, cluster.whyNoLeader(shard.shardId()));
+        throw new CutFailedException(CutFailedException.Kind.CHANGED, cluster.whyNoLeader(shard.shardId()));
       }
       CutNode leader = nodes.computeIfAbsent(leaderId, connect);
       CutNode source = nodes.computeIfAbsent(sources.nodeOf(shard), connect);
@@ -69,7 +69,7 @@ final class Cut implements AutoCloseable {
    * @param lease how long writes may be held
    * @param wait how long a replica may take to reach its mark
    * @return whether writes were held throughout, which makes the pins consistent
-   * @throws Setback when a round fails
+   * @throws CutFailedException when a round fails
    */
   @CanIgnoreReturnValue
   boolean make(Duration lease, Duration wait) throws InterruptedException {
@@ -114,13 +114,13 @@ final class Cut implements AutoCloseable {
       List<Long> behind;
       try {
         behind = call.getValue().await().getBehindList();
-      } catch (Setback e) {
+      } catch (CutFailedException e) {
         map.shards().forEach(shard -> sources.blame(shard.shardId(), node.id(), e.kind()));
         throw e;
       }
       if (!behind.isEmpty()) {
-        behind.forEach(shardId -> sources.blame(shardId, node.id(), Setback.Kind.SLOW));
-        throw new Setback(Setback.Kind.SLOW, node.id() + " is behind in shard " + behind.get(0));
+        behind.forEach(shardId -> sources.blame(shardId, node.id(), CutFailedException.Kind.SLOW));
+        throw new CutFailedException(CutFailedException.Kind.SLOW, node.id() + " is behind in shard " + behind.get(0));
       }
     }
   }
@@ -148,7 +148,7 @@ final class Cut implements AutoCloseable {
     for (CutNode.Call<R> call : calls) {
       try {
         call.await();
-      } catch (Setback e) {
+      } catch (CutFailedException e) {
         LOG.debug("a round of a cut fails", e);
       }
     }
@@ -159,7 +159,7 @@ final class Cut implements AutoCloseable {
     for (var call : nodes.values().stream().map(CutNode::drop).toList()) {
       try {
         call.await();
-      } catch (Setback | OpsException e) {
+      } catch (CutFailedException | OpsException e) {
         LOG.debug("a node keeps a cut until its lease ends", e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -39,7 +39,7 @@ final class CutCopier {
   private static final long PROGRESS_MILLIS = 250;
 
   private final Cut cut;
-  private final Sources sources;
+  private final ReplicaSelector sources;
   private final BackupWriter writer;
   private final RateLimit rate;
   private final Map<Long, Backup.Shard> finished = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ final class CutCopier {
   private final AtomicLong reusedBytes = new AtomicLong();
   private final AtomicLong copiedBytes = new AtomicLong();
 
-  CutCopier(Cut cut, Sources sources, BackupWriter writer, RateLimit rate) {
+  CutCopier(Cut cut, ReplicaSelector sources, BackupWriter writer, RateLimit rate) {
     this.cut = cut;
     this.sources = sources;
     this.writer = writer;
@@ -59,7 +59,7 @@ final class CutCopier {
     return copiedBytes.get();
   }
 
-  /** Returns the shards in key order. Throws a {@link Setback} when a source fails. */
+  /** Returns the shards in key order. Throws a {@link CutFailedException} when a source fails. */
   List<Backup.Shard> run(BackupRun.Watcher watcher) throws InterruptedException {
     List<Shard> shards = cut.map().shards();
     ExecutorService threads =
@@ -131,7 +131,7 @@ final class CutCopier {
         shardId = shard.shardId();
         finished.put(shardId, copyImage(node, shard, images.remove()));
       }
-    } catch (Setback e) {
+    } catch (CutFailedException e) {
       sources.blame(shardId, node.id(), e.kind());
       throw e;
     }
@@ -175,8 +175,8 @@ final class CutCopier {
         }
       }
       if (!upload.finish()) {
-        throw new Setback(
-            Setback.Kind.DAMAGED,
+        throw new CutFailedException(
+            CutFailedException.Kind.DAMAGED,
             node.id()
                 + ": "
                 + file.name()

@@ -75,7 +75,7 @@ final class CutNode {
       this.answer = send.get();
     }
 
-    /** Throws a {@link Setback}, or an {@link OpsException} when no retry can help. */
+    /** Throws a {@link CutFailedException}, or an {@link OpsException} when no retry can help. */
     @CanIgnoreReturnValue
     R await() throws InterruptedException {
       return await(1);
@@ -112,9 +112,9 @@ final class CutNode {
   private RuntimeException explain(Status status) {
     String said = id + ": " + status.getDescription();
     return switch (status.getCode()) {
-      case ABORTED -> new Setback(Setback.Kind.CHANGED, said);
-      case DATA_LOSS -> new Setback(Setback.Kind.DAMAGED, said);
-      default -> new Setback(Setback.Kind.FAILED, said);
+      case ABORTED -> new CutFailedException(CutFailedException.Kind.CHANGED, said);
+      case DATA_LOSS -> new CutFailedException(CutFailedException.Kind.DAMAGED, said);
+      default -> new CutFailedException(CutFailedException.Kind.FAILED, said);
     };
   }
 

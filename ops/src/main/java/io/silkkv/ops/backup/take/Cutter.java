@@ -24,7 +24,7 @@ final class Cutter {
   private static final long MAX_LEASE_MILLIS = 4_000;
 
   private final AdminClient admin;
-  private final Sources sources;
+  private final ReplicaSelector sources;
   private final LongSupplier nanoTime;
   private final InstantSource clock;
   private final Consumer<String> notes;
@@ -39,7 +39,7 @@ final class Cutter {
 
   Cutter(
       AdminClient admin,
-      Sources sources,
+      ReplicaSelector sources,
       LongSupplier nanoTime,
       InstantSource clock,
       Consumer<String> notes) {
@@ -58,7 +58,7 @@ final class Cutter {
     while (true) {
       try {
         return attempt(Duration.ofMillis(leaseMillis));
-      } catch (Setback e) {
+      } catch (CutFailedException e) {
         String why = String.valueOf(e.getMessage());
         if (nanoTime.getAsLong() - began >= timeout.toNanos()) {
           throw new OpsException(
@@ -72,7 +72,7 @@ final class Cutter {
         if (Thread.interrupted()) {
           throw new InterruptedException();
         }
-        if (e.kind() == Setback.Kind.SLOW) {
+        if (e.kind() == CutFailedException.Kind.SLOW) {
           leaseMillis = Math.min(2 * leaseMillis, MAX_LEASE_MILLIS);
         }
       }
@@ -91,7 +91,7 @@ final class Cutter {
     try {
       long began = nanoTime.getAsLong();
       if (!cut.make(lease, wait)) {
-        throw new Setback(Setback.Kind.SLOW, "the cut took more than " + lease.toMillis() + " ms");
+        throw new CutFailedException(CutFailedException.Kind.SLOW, "the cut took more than " + lease.toMillis() + " ms");
       }
       Duration held = Duration.ofNanos(nanoTime.getAsLong() - began);
       // After the cut, so that a restore never overrates the age of a TTL.
@@ -109,7 +109,7 @@ final class Cutter {
       return call.get();
     } catch (OpsException e) {
       throw e.exitCode() == ExitCode.UNAVAILABLE
-          ? new Setback(Setback.Kind.CHANGED, String.valueOf(e.getMessage()))
+          ? new CutFailedException(CutFailedException.Kind.CHANGED, String.valueOf(e.getMessage()))
           : e;
     }
   }

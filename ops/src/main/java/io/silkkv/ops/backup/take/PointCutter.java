@@ -63,7 +63,7 @@ public record PointCutter(
                 .build();
         return new Made(point, times.moment, times.length);
       }
-    } catch (Setback e) {
+    } catch (CutFailedException e) {
       throw new OpsException(ExitCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
     }
   }
@@ -87,12 +87,12 @@ public record PointCutter(
   }
 
   private Cut newCut(ClusterMap cluster) {
-    return new Cut(UUID.randomUUID(), admin::channel, cluster, new Sources(cluster));
+    return new Cut(UUID.randomUUID(), admin::channel, cluster, new ReplicaSelector(cluster));
   }
 
-  private Setback tooSlow() {
-    return new Setback(
-        Setback.Kind.SLOW,
+  private CutFailedException tooSlow() {
+    return new CutFailedException(
+        CutFailedException.Kind.SLOW,
         "it would hold writes for more than " + maxHold.toMillis() + " ms (--max-hold)");
   }
 

@@ -46,7 +46,7 @@ public class ArchiveTest {
   /** Before the dates of the files, so that a dry run finds no lock expired. */
   private volatile Instant now = Instant.parse("2000-01-01T00:00:00Z");
 
-  private Catalog catalog;
+  private BackupCatalog catalog;
   private ArchiveWriter run;
   private String cluster = "c";
   private String series;
@@ -60,7 +60,7 @@ public class ArchiveTest {
 
   @BeforeEach
   void follow() {
-    catalog = new Catalog(new DirectoryStore(dir), () -> now);
+    catalog = new BackupCatalog(new DirectoryStore(dir), () -> now);
     run = catalog.archive().begin();
     beginSeries();
   }
@@ -134,7 +134,7 @@ public class ArchiveTest {
     assertThatThrownBy(this::byDefault)
         .hasMessageContaining("give --backup " + base.id() + " or --at " + point.taken());
 
-    Files.write(dir.resolve(Catalog.descriptionPath(base.id())), new byte[1]);
+    Files.write(dir.resolve(BackupCatalog.descriptionPath(base.id())), new byte[1]);
     assertThatThrownBy(this::byDefault).hasMessageContaining(base.id() + ".json");
   }
 
@@ -303,7 +303,7 @@ public class ArchiveTest {
 
     Files.write(dir.resolve(newest.path()), new byte[1]);
     assertThat(newest()).isEqualTo(newest);
-    Files.delete(dir.resolve(Catalog.descriptionPath(newest.base())));
+    Files.delete(dir.resolve(BackupCatalog.descriptionPath(newest.base())));
     assertThatThrownBy(this::byDefault).hasMessageContaining(newest.base() + ".json is missing");
   }
 
@@ -441,7 +441,7 @@ public class ArchiveTest {
           return method.invoke(store, arguments);
         };
     catalog =
-        new Catalog(
+        new BackupCatalog(
             (ObjectStore)
                 Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, recording),
@@ -496,7 +496,7 @@ public class ArchiveTest {
   }
 
   /** All points of a destination, by base and number. */
-  public static List<PointName> pointsOf(Catalog catalog) {
+  public static List<PointName> pointsOf(BackupCatalog catalog) {
     return catalog.archive().points().bases().stream()
         .flatMap(id -> catalog.archive().pointsOn(id).stream())
         .toList();

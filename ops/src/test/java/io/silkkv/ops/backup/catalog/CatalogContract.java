@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** What holds for backups in any store. */
 public abstract class CatalogContract {
   protected ObjectStore store;
-  protected Catalog catalog;
+  protected BackupCatalog catalog;
   volatile Instant now = Instant.parse("2030-01-01T00:00:00Z");
 
   protected abstract ObjectStore emptyStore();
@@ -30,7 +30,7 @@ public abstract class CatalogContract {
   @BeforeEach
   protected void open() {
     store = emptyStore();
-    catalog = new Catalog(store, () -> now);
+    catalog = new BackupCatalog(store, () -> now);
   }
 
   @AfterEach

@@ -30,7 +30,7 @@ class EncryptionTest {
   @TempDir Path dir;
   private Path root;
   private BackupKey key;
-  private Catalog catalog;
+  private BackupCatalog catalog;
 
   @BeforeEach
   void open() {
@@ -43,7 +43,7 @@ class EncryptionTest {
   void filesOfEverySizeComeBackAndAreNotCopiedTwice() throws IOException {
     Backup backup = take(catalog, 0, 1, 4039, 4040, 4041, 8120, 8121, 600_000);
 
-    Catalog again = with(BackupKey.read(dir.resolve("key")));
+    BackupCatalog again = with(BackupKey.read(dir.resolve("key")));
     assertThat(again.read(backup.id())).isEqualTo(backup);
     assertThat(problems(again, backup)).isEmpty();
     try (BackupWriter next = again.begin(notice -> {})) {
@@ -78,11 +78,11 @@ class EncryptionTest {
 
   @Test
   void aSwappedDescriptionIsDamageWithOrWithoutAKey() throws IOException {
-    for (Catalog each : List.of(catalog, Catalog.at(dir.resolve("plain")))) {
+    for (BackupCatalog each : List.of(catalog, BackupCatalog.at(dir.resolve("plain")))) {
       Backup first = take(each, 1);
       Backup second = take(each, 2);
-      try (InputStream in = each.store().open(Catalog.descriptionPath(first.id()))) {
-        each.store().put(Catalog.descriptionPath(second.id()), in.readAllBytes());
+      try (InputStream in = each.store().open(BackupCatalog.descriptionPath(first.id()))) {
+        each.store().put(BackupCatalog.descriptionPath(second.id()), in.readAllBytes());
       }
       assertThat(each.history().unreadable()).containsOnlyKeys(second.id());
     }
@@ -129,12 +129,12 @@ class EncryptionTest {
     assertDenied(catalog, plain, "is not encrypted");
 
     root = dir.resolve("encrypted");
-    Catalog encrypted = with(key);
+    BackupCatalog encrypted = with(key);
     var unused = take(encrypted, 1);
     encrypted
         .store()
         .put(
-            Catalog.descriptionPath(plain.id()), Description.encode(plain, false, Encryption.NONE));
+            BackupCatalog.descriptionPath(plain.id()), Description.encode(plain, false, Encryption.NONE));
     assertThatThrownBy(() -> encrypted.read(plain.id())).hasMessageContaining("is not encrypted");
   }
 
@@ -167,7 +167,7 @@ class EncryptionTest {
     assertThat(problems(catalog, second)).isEmpty();
   }
 
-  private static void assertDenied(Catalog locked, Backup backup, String why) {
+  private static void assertDenied(BackupCatalog locked, Backup backup, String why) {
     List<Supplier<?>> uses =
         List.of(
             locked::history,
@@ -183,8 +183,8 @@ class EncryptionTest {
     }
   }
 
-  private Catalog with(BackupKey given) {
-    return new Catalog(new DirectoryStore(root), InstantSource.fixed(Instant.EPOCH), given);
+  private BackupCatalog with(BackupKey given) {
+    return new BackupCatalog(new DirectoryStore(root), InstantSource.fixed(Instant.EPOCH), given);
   }
 
   private Map<Path, String> objects() throws IOException {
@@ -197,7 +197,7 @@ class EncryptionTest {
     return objects;
   }
 
-  private static Backup take(Catalog into, int... sizes) {
+  private static Backup take(BackupCatalog into, int... sizes) {
     try (BackupWriter writer = into.begin(notice -> {})) {
       List<Backup.File> files =
           IntStream.of(sizes)
@@ -212,7 +212,7 @@ class EncryptionTest {
     }
   }
 
-  private static List<String> problems(Catalog in, Backup backup) {
+  private static List<String> problems(BackupCatalog in, Backup backup) {
     return new Verification(in, bytes -> {}).problems(backup.id());
   }
 }

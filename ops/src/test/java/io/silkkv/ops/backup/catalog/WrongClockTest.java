@@ -25,11 +25,11 @@ class WrongClockTest {
 
   private final List<String> notices = new ArrayList<>();
   private volatile Instant now = START;
-  private Catalog catalog;
+  private BackupCatalog catalog;
 
   @BeforeEach
   void open(@TempDir Path dir) {
-    catalog = new Catalog(new DirectoryStore(dir), () -> now);
+    catalog = new BackupCatalog(new DirectoryStore(dir), () -> now);
   }
 
   @ParameterizedTest
@@ -48,7 +48,7 @@ class WrongClockTest {
     String ahead = takeAsOlderRelease(2, "9 m 3");
     String later = takeAsOlderRelease(0, afterWritesSplitsOrMerges);
 
-    assertThat(catalog.history().backups()).map(Catalog.Summary::id).containsExactly(ahead, later);
+    assertThat(catalog.history().backups()).map(BackupCatalog.Summary::id).containsExactly(ahead, later);
     assertThat(newest()).containsExactly(later);
     assertThat(expired(ONE)).containsExactly(ahead);
   }
@@ -178,7 +178,7 @@ class WrongClockTest {
   }
 
   private List<String> newest() {
-    return catalog.history().newest().stream().map(Catalog.Summary::id).toList();
+    return catalog.history().newest().stream().map(BackupCatalog.Summary::id).toList();
   }
 
   private List<String> expired(Retention retention) {

@@ -1,7 +1,7 @@
 package io.silkkv.ops.backup.sim;
 
 import com.google.common.base.Throwables;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.catalog.Pruning;
 import io.silkkv.ops.backup.catalog.Retention;
@@ -69,7 +69,7 @@ final class ArchiveSimulation {
   private @Nullable Program wrongClock;
 
   private interface Work {
-    void run(Catalog catalog, ModelCluster cluster) throws InterruptedException;
+    void run(BackupCatalog catalog, ModelCluster cluster) throws InterruptedException;
   }
 
   ArchiveSimulation(long seed, Path scratch, Consumer<String> trace) {
@@ -266,7 +266,7 @@ final class ArchiveSimulation {
             () -> {
               try {
                 trace.accept("starts");
-                work.run(new Catalog(store, program, null), cluster);
+                work.run(new BackupCatalog(store, program, null), cluster);
                 trace.accept("is done");
               } catch (OpsException e) {
                 trace.accept("exits with " + e.exitCode() + ": " + e.getMessage());
@@ -288,7 +288,7 @@ final class ArchiveSimulation {
     return scheduler.current().disturbed || faults.contains(Fault.FREEZE);
   }
 
-  private void follow(Catalog catalog, ModelCluster cluster) throws InterruptedException {
+  private void follow(BackupCatalog catalog, ModelCluster cluster) throws InterruptedException {
     var listener =
         new Follower.Listener() {
           @Override
@@ -328,13 +328,13 @@ final class ArchiveSimulation {
   }
 
   /** Its user takes minutes to confirm. */
-  private void restore(Catalog catalog, ModelCluster cluster) throws InterruptedException {
+  private void restore(BackupCatalog catalog, ModelCluster cluster) throws InterruptedException {
     List<TimelineSpan> offers = Promises.offers(catalog);
     if (!offers.isEmpty()) {
       TimelineSpan offer = pick(offers);
       try (var chosen =
           Promises.choose(
-              catalog, offer.foundingId(), random.nextBoolean() ? offer.from() : null)) {
+              catalog, offer.incarnationId(), random.nextBoolean() ? offer.from() : null)) {
         trace.accept("has chosen " + chosen.source());
         catalog.runtime().pause(Duration.ofSeconds(random.nextInt(900)));
         promises.restore(
@@ -343,12 +343,12 @@ final class ArchiveSimulation {
     }
   }
 
-  private void prune(Catalog catalog) {
+  private void prune(BackupCatalog catalog) {
     Pruning pruning = new Pruning(catalog, List.of(), keep, trace);
     trace.accept("frees " + pruning.run() + " of " + pruning.deleted());
   }
 
-  private void verify(Catalog catalog, ModelCluster cluster) {
+  private void verify(BackupCatalog catalog, ModelCluster cluster) {
     Verification verification = new Verification(catalog, bytes -> {});
     List<String> problems = new ArrayList<>();
     for (String id : verification.ids()) {
@@ -360,7 +360,7 @@ final class ArchiveSimulation {
         problems);
   }
 
-  private void backUp(Catalog catalog, ModelCluster cluster) throws InterruptedException {
+  private void backUp(BackupCatalog catalog, ModelCluster cluster) throws InterruptedException {
     var unused =
         cluster.backUp(
             catalog,

@@ -7,8 +7,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.BackupWriter;
-import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.catalog.CatalogContract;
 import io.silkkv.ops.backup.follow.Continuity;
 import io.silkkv.ops.backup.follow.FollowedCluster;
@@ -54,7 +54,7 @@ final class ModelCluster implements FollowedCluster {
   /** A watch answers more seldom than it is asked, which saves turns. */
   private static final Duration WATCH_PAUSE = Duration.ofSeconds(6);
 
-  final String foundingId;
+  final String incarnationId;
   boolean down;
   boolean tooSlowForPoints;
 
@@ -91,7 +91,7 @@ final class ModelCluster implements FollowedCluster {
     this.scheduler = scheduler;
     this.random = random;
     this.cuts = cuts;
-    this.foundingId = new UUID(random.nextLong(), 0).toString();
+    this.incarnationId = new UUID(random.nextLong(), 0).toString();
   }
 
   void write() {
@@ -178,9 +178,9 @@ final class ModelCluster implements FollowedCluster {
   }
 
   @Override
-  public String foundingId() {
+  public String incarnationId() {
     call();
-    return foundingId;
+    return incarnationId;
   }
 
   @Override
@@ -215,7 +215,7 @@ final class ModelCluster implements FollowedCluster {
 
   /** The image of a shard is one file, with a line of key, value and TTL for each key. */
   @Override
-  public BackupRun.Result backUp(Catalog catalog, BiConsumer<BackupWriter, Backup> commit)
+  public BackupRun.Result backUp(BackupCatalog catalog, BiConsumer<BackupWriter, Backup> commit)
       throws InterruptedException {
     try (BackupWriter writer = catalog.begin(note -> {})) {
       Instant taken = clock().latest();
@@ -231,7 +231,7 @@ final class ModelCluster implements FollowedCluster {
             new Backup.Shard(
                 shard, start(shard), start(1 - shard), sequences.get(shard), "n1", List.of(file)));
       }
-      var backup = new Backup(writer.newId(taken), taken, "c", foundingId, 1, shards, number);
+      var backup = new Backup(writer.newId(taken), taken, "c", incarnationId, 1, shards, number);
       commit.accept(writer, backup);
       return new BackupRun.Result(backup, 0, Duration.ZERO);
     }
@@ -307,7 +307,7 @@ final class ModelCluster implements FollowedCluster {
   }
 
   private String token(int[] reached) {
-    var cursor = WatchCursor.newBuilder().setClusterId(bytes(foundingId));
+    var cursor = WatchCursor.newBuilder().setClusterId(bytes(incarnationId));
     for (int shard = 0; shard < 2; shard++) {
       cursor.addPositionsBuilder().setStart(start(shard)).setSequence(reached[shard]);
     }

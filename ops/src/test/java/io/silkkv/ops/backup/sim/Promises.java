@@ -1,7 +1,7 @@
 package io.silkkv.ops.backup.sim;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.catalog.Retention;
 import io.silkkv.ops.backup.catalog.Timeline;
@@ -78,11 +78,11 @@ final class Promises {
   }
 
   /** Looks at the destination while the world stands still. */
-  private <T> T observe(Function<Catalog, T> look) {
+  private <T> T observe(Function<BackupCatalog, T> look) {
     Scheduler.Program program = scheduler.current();
     program.instant = true;
     try {
-      return look.apply(new Catalog(store, program, null));
+      return look.apply(new BackupCatalog(store, program, null));
     } finally {
       program.instant = false;
     }
@@ -159,7 +159,7 @@ final class Promises {
   }
 
   /** The times that {@code list} calls restorable or partial. */
-  static List<TimelineSpan> offers(Catalog catalog) {
+  static List<TimelineSpan> offers(BackupCatalog catalog) {
     return Timeline.of(catalog).spans().stream()
         .filter(
             span ->
@@ -171,10 +171,10 @@ final class Promises {
   /**
    * @param time null for the latest
    */
-  static Selection choose(Catalog catalog, String foundingId, @Nullable Instant time) {
+  static Selection choose(BackupCatalog catalog, String incarnationId, @Nullable Instant time) {
     String id =
         catalog
-            .latestOf(foundingId)
+            .latestOf(incarnationId)
             .orElseThrow(() -> new OpsException(ExitCode.NOT_FOUND, "no backup"))
             .id();
     return Selection.of(catalog, new Selection.Request(id, false, time), notice -> {});
@@ -197,8 +197,8 @@ final class Promises {
             });
   }
 
-  private void checkOffer(Catalog catalog, TimelineSpan offer, Instant time) {
-    try (var chosen = choose(catalog, offer.foundingId(), time)) {
+  private void checkOffer(BackupCatalog catalog, TimelineSpan offer, Instant time) {
+    try (var chosen = choose(catalog, offer.incarnationId(), time)) {
       RestoreSource source = chosen.source();
       boolean whole = offer.kind() == TimelineSpan.Kind.RESTORABLE;
       Duration older = Duration.between(source.taken(), time);
@@ -223,7 +223,7 @@ final class Promises {
     }
   }
 
-  private void checkLatest(Catalog catalog, ModelCluster cluster) {
+  private void checkLatest(BackupCatalog catalog, ModelCluster cluster) {
     Cut newest =
         Stream.concat(present("points", cluster), present("backups", cluster))
             .max(Comparator.comparing(Cut::moment))
@@ -231,7 +231,7 @@ final class Promises {
     if (newest == null) {
       return;
     }
-    try (var chosen = choose(catalog, cluster.foundingId, null)) {
+    try (var chosen = choose(catalog, cluster.incarnationId, null)) {
       Cut cut = cut(chosen.source().access());
       require(
           cut.progress() == newest.progress(),
@@ -251,7 +251,7 @@ final class Promises {
     var unused =
         observe(
             catalog -> {
-              try (var chosen = choose(catalog, cluster.foundingId, null)) {
+              try (var chosen = choose(catalog, cluster.incarnationId, null)) {
                 Instant moment = cut(chosen.source().access()).moment();
                 require(
                     moment.isAfter(scheduler.now().minus(ArchiveSimulation.EVERY.multipliedBy(3))),
@@ -266,7 +266,7 @@ final class Promises {
   }
 
   /** A restore may fail, but what it gives is right. */
-  void restore(Catalog catalog, RestoreSource source, String prefix) throws InterruptedException {
+  void restore(BackupCatalog catalog, RestoreSource source, String prefix) throws InterruptedException {
     Cut cut = cut(source.access());
     SortedMap<String, Restored> got = TextImages.read(catalog, source, prefix, scratch);
     SortedMap<String, ModelCluster.Value> wanted = cut.state().subMap(prefix, prefix + "~");

@@ -57,7 +57,7 @@ public final class LogDirectory {
     return log;
   }
 
-  /** Makes a blank directory that of an empty log. {@link Votes} puts the vote back. */
+  /** Makes a blank directory that of an empty log. {@link VoteStore} puts the vote back. */
   public void format() throws IOException {
     RaftMeta.write(files, group, Vote.NONE);
   }

@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import io.silkkv.raftsm.consensus.LeaderWatch;
+import io.silkkv.raftsm.consensus.LeaderMonitor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -63,7 +63,7 @@ final class CandidateServices implements GrpcServices {
     }
     transport.votes().begin(request, transport.blocking());
     try {
-      LeaderWatch.Heard last = transport.leaderMonitor(group).last();
+      LeaderMonitor.Heard last = transport.leaderMonitor(group).last();
       return request.getPreVote() || last == null || last.term() + 1 != request.getCandidateTerm()
           ? ask(request)
           : askAfter(last.leader(), group, request);

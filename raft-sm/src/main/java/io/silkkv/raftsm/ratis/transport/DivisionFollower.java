@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import io.silkkv.raftsm.consensus.LeaderWatch;
+import io.silkkv.raftsm.consensus.LeaderMonitor;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Ratis division as a {@link LeaderWatch} sees it. Ratis' public way to begin an election skips
+ * A Ratis division as a {@link LeaderMonitor} sees it. Ratis' public way to begin an election skips
  * the pre-vote, so this does what its timer does, through private members.
  */
 record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
-    implements LeaderWatch.Follower {
+    implements LeaderMonitor.Follower {
   private static final Logger LOG = LoggerFactory.getLogger(DivisionFollower.class);
 
   @Override

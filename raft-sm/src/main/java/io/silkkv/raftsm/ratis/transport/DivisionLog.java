@@ -1,8 +1,8 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import io.silkkv.raftsm.ReplicaEvent;
-import io.silkkv.raftsm.consensus.LeaderWatch;
+import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.consensus.StallDetector;
+import io.silkkv.raftsm.status.ReplicaEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -77,7 +77,7 @@ record DivisionLog(
 
   @Override
   public boolean hearsLeader() {
-    LeaderWatch.Heard heard = transport.leaderMonitor(group()).last();
+    LeaderMonitor.Heard heard = transport.leaderMonitor(group()).last();
     return heard != null
         && TimeUnit.NANOSECONDS.toMillis(transport.nanoTime().getAsLong() - heard.at())
             < division.properties().minRpcTimeoutMs();

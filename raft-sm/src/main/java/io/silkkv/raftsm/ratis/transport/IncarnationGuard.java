@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import io.silkkv.raftsm.FoundingCheck;
+import io.silkkv.raftsm.member.IncarnationCheck;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.apache.ratis.thirdparty.io.grpc.CallCredentials;
@@ -20,7 +20,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Applies a {@link FoundingCheck} to all calls between Raft ports. The incarnation id travels in
+ * Applies a {@link IncarnationCheck} to all calls between Raft ports. The incarnation id travels in
  * the headers of each call and of its answer, so a stream of entries pays for it once. As a
  * server's interceptor it must be the outermost. Thread-safe.
  */
@@ -29,9 +29,9 @@ final class IncarnationGuard implements ServerInterceptor {
       Metadata.Key.of("silkkv-founding", Metadata.ASCII_STRING_MARSHALLER);
 
   private final String self;
-  private final FoundingCheck check;
+  private final IncarnationCheck check;
 
-  IncarnationGuard(String self, FoundingCheck check) {
+  IncarnationGuard(String self, IncarnationCheck check) {
     this.self = self;
     this.check = check;
   }
@@ -114,7 +114,7 @@ final class IncarnationGuard implements ServerInterceptor {
       public <Q, R> ClientCall<Q, R> interceptCall(
           MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         CallOptions checked =
-            check.shuns(peerId) ? options.withCallCredentials(new Unsent(peerId)) : options;
+            check.excludes(peerId) ? options.withCallCredentials(new Unsent(peerId)) : options;
         return new Outgoing<>(next.newCall(method, checked), peerId);
       }
     };

@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import io.silkkv.raftsm.RaftSettings;
+import io.silkkv.raftsm.options.RaftSettings;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

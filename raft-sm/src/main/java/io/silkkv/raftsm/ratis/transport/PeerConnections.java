@@ -52,7 +52,7 @@ public final class PeerConnections {
   }
 
   /** Takes over all connections that Ratis makes from now on. Call it before the server starts. */
-  void install(ClientInterceptor interceptor, IncarnationGuard founding) {
+  void install(ClientInterceptor interceptor, IncarnationGuard incarnation) {
     PeerProxyMap<?> proxies = grpc.getProxies();
     @SuppressWarnings("unchecked") // The declared type of that field.
     var plain = (CheckedFunction<RaftPeer, ?, IOException>) RatisMember.CONNECTOR.get(proxies);
@@ -70,7 +70,7 @@ public final class PeerConnections {
                   Runtime.getRuntime().availableProcessors());
           var wrongPeer =
               new WrongPeer(() -> blocking.execute(() -> reconnect(peer.getId())), nanoTime);
-          ClientInterceptor named = founding.callsTo(peer.getId().toString());
+          ClientInterceptor named = incarnation.callsTo(peer.getId().toString());
           intercept(client, RatisMember.ASYNC_STUB, spread, named, wrongPeer, interceptor);
           intercept(client, RatisMember.HEARTBEAT_STUB, named, wrongPeer);
           intercept(client, RatisMember.BLOCKING_STUB, named, wrongPeer);

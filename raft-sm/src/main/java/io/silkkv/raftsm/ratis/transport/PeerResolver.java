@@ -105,7 +105,7 @@ final class PeerResolver extends NameResolverProvider {
     private void later(Runnable task) {
       var unused =
           args.getScheduledExecutorService()
-              .schedule(task, HostAddresses.PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+              .schedule(task, HostAddresses.FALLBACK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override

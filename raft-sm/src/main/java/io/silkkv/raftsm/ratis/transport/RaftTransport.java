@@ -1,17 +1,17 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import io.silkkv.raftsm.RaftSettings;
-import io.silkkv.raftsm.ReplicaEvent;
-import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.consensus.LeaderCheck;
-import io.silkkv.raftsm.consensus.LeaderWatch;
+import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.consensus.StallDetector;
 import io.silkkv.raftsm.group.ApplyLag;
+import io.silkkv.raftsm.options.RaftSettings;
 import io.silkkv.raftsm.ratis.log.LogSyncHook;
-import io.silkkv.raftsm.ratis.log.Votes;
+import io.silkkv.raftsm.ratis.log.VoteStore;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.raftsm.status.ReplicaEvent;
+import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
@@ -52,7 +52,7 @@ public final class RaftTransport {
   private final String peerId;
   private final RaftSettings settings;
   private final LeaseLength lease;
-  private final Votes votes;
+  private final VoteStore votes;
   private final NodeTls tls;
   private final LongSupplier nanoTime;
   private final ReplicationMeter meter;
@@ -65,7 +65,7 @@ public final class RaftTransport {
   private final LagReports lagReports = new LagReports(lags::get);
 
   /** They outlive their groups: a promise holds also for a group that is added again. */
-  private final ConcurrentMap<RaftGroupId, LeaderWatch> leaderMonitors = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, LeaderMonitor> leaderMonitors = new ConcurrentHashMap<>();
 
   /** The other timers may wait for the disk, or for a lock whose holder does. */
   private final ScheduledExecutorService stallTimer;
@@ -75,7 +75,7 @@ public final class RaftTransport {
   private final ApplyBacklog backlog =
       new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
   private final AppendLimit limit = new AppendLimit();
-  private final IncarnationGuard founding;
+  private final IncarnationGuard incarnation;
   private final TakeoverChecks takeoverChecks;
   private final EntryStreams entryStreams;
   private final LeaderCheckStreams rollCallStreams;
@@ -100,7 +100,7 @@ public final class RaftTransport {
   public RaftTransport(
       String peerId,
       RaftSettings settings,
-      Votes votes,
+      VoteStore votes,
       NodeTls tls,
       ReplicationMeter meter,
       ReplicaListener listener,
@@ -116,7 +116,7 @@ public final class RaftTransport {
     this.nanoTime = nanoTime;
     this.earlyElections = Threads.timer(peerId + "-early-elections", 1);
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
-    this.founding = new IncarnationGuard(peerId, listener.founding());
+    this.incarnation = new IncarnationGuard(peerId, listener.incarnation());
     this.takeoverChecks = new TakeoverChecks(peerId, this);
     this.entryStreams = new EntryStreams(this, new QuickReplies(lease, streams));
     this.rollCallStreams = new LeaderCheckStreams(peer -> sideChannels().heartbeats(peer), streams);
@@ -162,7 +162,7 @@ public final class RaftTransport {
                 .intercept(guard)
                 .intercept(backlog)
                 .intercept(quick)
-                .intercept(founding)
+                .intercept(incarnation)
                 .callExecutor(quick));
     return parameters;
   }
@@ -237,7 +237,7 @@ public final class RaftTransport {
    * has stored the term, and so never on a stalled disk.
    */
   public @Nullable String newLeader(RaftServer.Division division) {
-    LeaderWatch.Heard heard = leaderMonitor(division.getMemberId().getGroupId()).last();
+    LeaderMonitor.Heard heard = leaderMonitor(division.getMemberId().getGroupId()).last();
     return heard != null
             && heard.term() >= division.getInfo().getCurrentTerm()
             && heard.term() > division.getStateMachine().getLastAppliedTermIndex().getTerm()
@@ -246,11 +246,11 @@ public final class RaftTransport {
         : null;
   }
 
-  LeaderWatch leaderMonitor(RaftGroupId group) {
+  LeaderMonitor leaderMonitor(RaftGroupId group) {
     return leaderMonitors.computeIfAbsent(
         group,
         id ->
-            new LeaderWatch(
+            new LeaderMonitor(
                 id.getUuid().getLeastSignificantBits(),
                 new DivisionFollower(peerId, id, this),
                 settings.electionTimeoutMin(),
@@ -281,7 +281,7 @@ public final class RaftTransport {
   /** Tells which server the parameters were used for. Call it before the server starts. */
   public void attach(RaftServer raftServer) {
     server = raftServer;
-    PeerConnections.of(raftServer).install(entryStreams, founding);
+    PeerConnections.of(raftServer).install(entryStreams, incarnation);
     sideChannels().install();
   }
 
@@ -409,7 +409,7 @@ public final class RaftTransport {
   }
 
   /** Where votes are recorded. */
-  public Votes votes() {
+  public VoteStore votes() {
     return votes;
   }
 

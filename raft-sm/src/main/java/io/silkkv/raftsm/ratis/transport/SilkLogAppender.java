@@ -45,7 +45,7 @@ final class SilkLogAppender extends GrpcLogAppender {
   private final SilentPeers silentPeers;
   private final LongSupplier nanoTime;
   private final AwaitForSignal signal = new LatchedSignal(this);
-  private final CommitNews commits = new CommitNews();
+  private final CommitIndexBatcher commits = new CommitIndexBatcher();
 
   /** Whether the last attempt found nothing to send; used by the appender's own thread only. */
   private boolean nothingToSend;

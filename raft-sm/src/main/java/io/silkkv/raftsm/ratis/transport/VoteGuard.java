@@ -1,7 +1,7 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import io.silkkv.raftsm.consensus.LeaderWatch;
-import io.silkkv.raftsm.ratis.log.Votes;
+import io.silkkv.raftsm.consensus.LeaderMonitor;
+import io.silkkv.raftsm.ratis.log.VoteStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>A leader's own vote is not guarded, and ends its lease. A candidate that has this vote, or the
  * leader's {@link LeaseNotice}, frees the other voters of their promise ({@link #withLeaseEnded}).
  *
- * <p>A vote that was given is recorded ({@link Votes}) before the candidate hears of it.
+ * <p>A vote that was given is recorded ({@link VoteStore}) before the candidate hears of it.
  *
  * <p>Also refuses what is meant for another peer. A node that lost its disk comes back under a new
  * peer id at the same address, and the library does not check whom a request is for: the new
@@ -59,7 +59,7 @@ final class VoteGuard implements ServerInterceptor {
   private final String self;
   private final Duration promise;
   private final Groups groups;
-  private final Votes votes;
+  private final VoteStore votes;
   private final Executor syncs;
   private final LongSupplier nanoTime;
   private final long startedAt;
@@ -74,7 +74,7 @@ final class VoteGuard implements ServerInterceptor {
       String self,
       Duration promise,
       Groups groups,
-      Votes votes,
+      VoteStore votes,
       Executor syncs,
       LongSupplier nanoTime) {
     this.self = self;
@@ -109,7 +109,7 @@ final class VoteGuard implements ServerInterceptor {
       Predicate<RaftGroupId> stalled,
       ToLongFunction<RaftGroupId> ledTerm,
       Predicate<RaftGroupId> takingOffice,
-      Function<RaftGroupId, LeaderWatch> leaderMonitor,
+      Function<RaftGroupId, LeaderMonitor> leaderMonitor,
       BiPredicate<RaftGroupId, RequestVoteRequestProto> invited,
       Consumer<RaftGroupId> ordered,
       Consumer<RaftPeerId> heard) {}
@@ -165,7 +165,7 @@ final class VoteGuard implements ServerInterceptor {
       if (asked != null
           && message instanceof RequestVoteReplyProto reply
           && reply.getServerReply().getSuccess()) {
-        LeaderWatch leaderMonitor = groups.leaderMonitor().apply(group(asked.getServerRequest()));
+        LeaderMonitor leaderMonitor = groups.leaderMonitor().apply(group(asked.getServerRequest()));
         if (asked.getPreVote()) {
           leaderMonitor.supported();
         } else {
@@ -233,7 +233,7 @@ final class VoteGuard implements ServerInterceptor {
     }
 
     private void accept(RequestVoteRequestProto notice) {
-      LeaderWatch leaderMonitor = groups.leaderMonitor().apply(group(notice.getServerRequest()));
+      LeaderMonitor leaderMonitor = groups.leaderMonitor().apply(group(notice.getServerRequest()));
       leaderMonitor.leaseEnded(notice.getCandidateTerm()).complete(true);
       var reply = LeaseNotice.UNDERSTOOD.toByteString();
       answers.sendHeaders(new Metadata());
@@ -341,8 +341,8 @@ final class VoteGuard implements ServerInterceptor {
           ? "this voter has just been elected"
           : null;
     }
-    LeaderWatch leaderMonitor = groups.leaderMonitor().apply(group);
-    LeaderWatch.Heard last = leaderMonitor.last();
+    LeaderMonitor leaderMonitor = groups.leaderMonitor().apply(group);
+    LeaderMonitor.Heard last = leaderMonitor.last();
     // Who was elected after the leader that it heard owes that one nothing: a majority found its
     // lease ended, or it gave it up itself.
     if (last == null

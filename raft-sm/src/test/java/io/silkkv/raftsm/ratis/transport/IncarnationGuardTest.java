@@ -3,7 +3,7 @@ package io.silkkv.raftsm.ratis.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.raftsm.FoundingCheck;
+import io.silkkv.raftsm.member.IncarnationCheck;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,13 +31,13 @@ class IncarnationGuardTest {
 
   private final AtomicInteger arrived = new AtomicInteger();
 
-  private record Check(@Nullable UUID own, Map<String, UUID> seen) implements FoundingCheck {
+  private record Check(@Nullable UUID own, Map<String, UUID> seen) implements IncarnationCheck {
     Check(@Nullable UUID own) {
       this(own, Map.of());
     }
 
     @Override
-    public boolean shuns(String peerId) {
+    public boolean excludes(String peerId) {
       return seen.containsKey(peerId) && !seen.get(peerId).equals(own);
     }
   }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
-import io.silkkv.raftsm.consensus.LeaderWatch;
-import io.silkkv.raftsm.ratis.log.Votes;
+import io.silkkv.raftsm.consensus.LeaderMonitor;
+import io.silkkv.raftsm.ratis.log.VoteStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -66,12 +66,12 @@ class VoteGuardTest {
   private volatile List<String> voters = List.of();
   private volatile boolean stood;
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-  private final LeaderWatch leaderMonitor =
-      new LeaderWatch(2, new Member(), PROMISE, clock::get, timer);
+  private final LeaderMonitor leaderMonitor =
+      new LeaderMonitor(2, new Member(), PROMISE, clock::get, timer);
   private Server server;
   private ManagedChannel channel;
 
-  private final class Member implements LeaderWatch.Follower {
+  private final class Member implements LeaderMonitor.Follower {
     @Override
     public String self() {
       return "n1";
@@ -106,7 +106,7 @@ class VoteGuardTest {
                 (group, vote) -> invited,
                 group -> {},
                 peer -> {}),
-            new Votes(
+            new VoteStore(
                 disk,
                 DATA.resolve("raft"),
                 id -> DATA.resolve("shards/" + id),

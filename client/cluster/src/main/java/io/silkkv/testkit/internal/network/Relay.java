@@ -33,14 +33,14 @@ public final class Relay {
   /** Each argument is {@code NODE,IP,PORT}: that port here leads to the same port of the node. */
   @SuppressForbidden
   public static void main(String[] arguments) throws IOException {
-    List<TcpProxy.Door> listeners = new ArrayList<>();
+    List<TcpProxy.Listener> listeners = new ArrayList<>();
     Map<String, String> nodeByIp = new HashMap<>();
     for (String argument : arguments) {
       String[] parts = argument.split(",", -1);
       int port = Integer.parseInt(parts[2]);
       nodeByIp.put(parts[1], parts[0]);
       listeners.add(
-          new TcpProxy.Door(
+          new TcpProxy.Listener(
               parts[0], new InetSocketAddress(port), new InetSocketAddress(parts[1], port)));
     }
     Origins.Lookup byIp =

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * many open files, and must not stall the links. Rules may be changed from any thread. A rule holds
  * for every byte that is sent after the call that made it, also on connections that are open.
  */
-public final class TcpProxy implements Network, Delays, AutoCloseable {
+public final class TcpProxy implements Network, DegradableNetwork, AutoCloseable {
   /** The JDK's, because a {@link Relay} has no libraries. */
   private static final System.Logger LOG = System.getLogger(TcpProxy.class.getName());
 
@@ -53,11 +53,11 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
    * @param listen where it listens; the port 0 picks a free one
    * @param forward where the node listens
    */
-  public record Door(String node, InetSocketAddress listen, InetSocketAddress forward) {}
+  public record Listener(String node, InetSocketAddress listen, InetSocketAddress forward) {}
 
   private record Arrival(SocketChannel near, int listener) {}
 
-  private final List<Door> listeners;
+  private final List<Listener> listeners;
   private final Origins origins;
   private final LongSupplier nanoClock;
   private final Random random;
@@ -98,7 +98,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   private volatile boolean closed;
 
   /** Opens all listeners. */
-  public TcpProxy(List<Door> listeners, Origins origins, LongSupplier nanoClock, Random random)
+  public TcpProxy(List<Listener> listeners, Origins origins, LongSupplier nanoClock, Random random)
       throws IOException {
     this.listeners = List.copyOf(listeners);
     this.origins = origins;
@@ -113,7 +113,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
             new Thread(this::acceptAll, "silkkv-proxy-accept"));
     boolean open = false;
     try {
-      for (Door listener : listeners) {
+      for (Listener listener : listeners) {
         ServerSocketChannel server = ServerSocketChannel.open();
         servers.add(server);
         server.bind(listener.listen(), BACKLOG);
@@ -306,7 +306,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   }
 
   private void accept(SocketChannel near, int index, Origins.Lookup lookup) throws IOException {
-    Door listener = listeners.get(index);
+    Listener listener = listeners.get(index);
     @Nullable SocketChannel far = null;
     boolean joined = false;
     try {

@@ -36,7 +36,7 @@ class TcpProxyTest {
     proxy =
         new TcpProxy(
             List.of(
-                new TcpProxy.Door(
+                new TcpProxy.Listener(
                     "a", listener, (InetSocketAddress) server.getLocalSocketAddress())),
             () -> (index, caller) -> "b",
             System::nanoTime,

@@ -1,7 +1,7 @@
 package io.silkkv.ops.bench.engine;
 
-import io.silkkv.engine.VolumeProbe;
 import io.silkkv.engine.api.Compression;
+import io.silkkv.engine.tools.VolumeProbe;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Result;

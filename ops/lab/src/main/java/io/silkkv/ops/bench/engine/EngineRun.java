@@ -1,9 +1,9 @@
 package io.silkkv.ops.bench.engine;
 
-import io.silkkv.engine.VolumeProbe;
 import io.silkkv.engine.io.DirectIo;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.tools.VolumeProbe;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.LiveFiles;
 import io.silkkv.ops.base.OpsException;

@@ -1,9 +1,9 @@
 package io.silkkv.ops.bench.engine;
 
 import com.google.common.collect.Maps;
-import io.silkkv.engine.EngineOptions;
-import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.api.Compression;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.engine.options.IoPolicy;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.setting.TierCompression;
 import io.silkkv.ops.bench.frame.Bench;

@@ -1,7 +1,7 @@
 package io.silkkv.ops.bench.engine;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.Compression;
+import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.engine.setting.EngineOption;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -1,9 +1,7 @@
 package io.silkkv.ops.bench.engine;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.LsmEngine;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.DeviceBudget;
@@ -21,6 +19,8 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.options.EngineOptions;
+import io.silkkv.engine.options.IoPolicy;
 import io.silkkv.engine.setting.EngineOption;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The generated stubs, as docs/grpc.md has other languages use them. */
+/** The generated stubs, as docs/develop/grpc.md has other languages use them. */
 record GrpcStore(Channel channel) implements Store {
   private KvGrpc.KvBlockingStub kv() {
     return KvGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT);

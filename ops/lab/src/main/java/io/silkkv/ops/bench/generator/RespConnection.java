@@ -1,6 +1,6 @@
 package io.silkkv.ops.bench.generator;
 
-import io.silkkv.node.config.NodeAddress;
+import io.silkkv.node.platform.config.NodeAddress;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;

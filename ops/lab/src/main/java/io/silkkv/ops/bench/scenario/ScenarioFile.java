@@ -2,7 +2,7 @@ package io.silkkv.ops.bench.scenario;
 
 import com.google.common.collect.Maps;
 import io.silkkv.engine.api.Quantities;
-import io.silkkv.node.config.YamlFile;
+import io.silkkv.node.platform.config.YamlFile;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;

@@ -7,7 +7,7 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.environment.ApplicationUser;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
@@ -69,8 +69,8 @@ public final class SilkSystem implements ClusterSystem {
     this.settings = List.copyOf(settings);
     this.bench = testbed.bench();
     this.launcher = variants.launcher(name);
-    ClusterWish wish =
-        new ClusterWish(MEMBERS, basePort, splitAt.size() + 1, splitAt, UUID::randomUUID);
+    ClusterRequest wish =
+        new ClusterRequest(MEMBERS, basePort, splitAt.size() + 1, splitAt, UUID::randomUUID);
     this.cluster =
         LocalCluster.open(
             testbed.directory().resolve(name),

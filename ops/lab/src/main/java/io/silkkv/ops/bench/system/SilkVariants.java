@@ -2,11 +2,11 @@ package io.silkkv.ops.bench.system;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import io.silkkv.node.config.ConfigException;
-import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.platform.config.ConfigException;
+import io.silkkv.node.platform.config.NodeConfigLoader;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ public record SilkVariants(
     } catch (ConfigException e) {
       throw ScenarioFile.refused(String.valueOf(e.getMessage()));
     }
-    ClusterWish.checkSettings(lines);
+    ClusterRequest.checkSettings(lines);
     return lines;
   }
 

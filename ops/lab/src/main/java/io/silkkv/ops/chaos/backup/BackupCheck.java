@@ -7,7 +7,7 @@ import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.Pruning;
 import io.silkkv.ops.backup.take.BackupRun;
 import io.silkkv.ops.base.ExitCode;
@@ -17,7 +17,7 @@ import io.silkkv.ops.chaos.check.Incident;
 import io.silkkv.ops.chaos.check.SideCheck;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.chaos.txn.Bank;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
@@ -69,7 +69,7 @@ public final class BackupCheck implements SideCheck {
   private final Launcher launcher;
   private final Bank bank;
   private final LongSupplier nanoClock;
-  private final Catalog catalog;
+  private final BackupCatalog catalog;
   private final ExecutorService threads =
       Executors.newCachedThreadPool(task -> new Thread(task, "chaos-backup"));
   private final CountDownLatch faultsOver = new CountDownLatch(1);
@@ -98,7 +98,7 @@ public final class BackupCheck implements SideCheck {
     this.directory = directory;
     this.launcher = launcher;
     this.nanoClock = nanoClock;
-    this.catalog = Catalog.at(directory.resolve(NAME));
+    this.catalog = BackupCatalog.at(directory.resolve(NAME));
   }
 
   /** Begins to write and to take backups. The cluster must run. */
@@ -206,7 +206,7 @@ public final class BackupCheck implements SideCheck {
   }
 
   private void restore(Taken taken) throws IOException, InterruptedException {
-    ClusterWish wish = ClusterWish.exactly(1, FreePorts.from(FIRST_PORT, 10), 1);
+    ClusterRequest wish = ClusterRequest.exactly(1, FreePorts.from(FIRST_PORT, 10), 1);
     Path log = directory.resolve("restore.log");
     try (LocalCluster fresh =
         LocalCluster.open(directory.resolve("restored"), wish, launcher, nanoClock)) {

@@ -3,7 +3,7 @@ package io.silkkv.ops.chaos.cluster;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.environment.Disks;
-import io.silkkv.testkit.internal.network.Delays;
+import io.silkkv.testkit.internal.network.DegradableNetwork;
 import io.silkkv.testkit.internal.network.Network;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ public interface ChaosCluster extends AutoCloseable {
   Optional<Network> network();
 
   /** A slow and lossy network. The kernel of containers rarely delays packets. */
-  default Optional<Delays> delays() {
+  default Optional<DegradableNetwork> delays() {
     return Optional.empty();
   }
 

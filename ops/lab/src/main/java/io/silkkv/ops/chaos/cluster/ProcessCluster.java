@@ -6,14 +6,14 @@ import io.silkkv.ops.environment.ApplicationUser;
 import io.silkkv.ops.environment.CloudProfile;
 import io.silkkv.ops.environment.Disks;
 import io.silkkv.ops.environment.Hosts;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.ClusterSpec;
-import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.ops.network.LoopbackProxy;
 import io.silkkv.router.Plural;
-import io.silkkv.testkit.internal.network.Delays;
+import io.silkkv.testkit.internal.network.DegradableNetwork;
 import io.silkkv.testkit.internal.network.Network;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -86,7 +86,7 @@ public final class ProcessCluster implements ChaosCluster {
    * @param wish a new cluster
    */
   public static ProcessCluster open(
-      Path root, ClusterWish wish, Options options, LongSupplier nanoClock) throws IOException {
+      Path root, ClusterRequest wish, Options options, LongSupplier nanoClock) throws IOException {
     LocalCluster cluster = LocalCluster.open(root, wish, options.launcher(), nanoClock);
     boolean opened = false;
     try {
@@ -275,7 +275,7 @@ public final class ProcessCluster implements ChaosCluster {
   }
 
   @Override
-  public Optional<Delays> delays() {
+  public Optional<DegradableNetwork> delays() {
     return Optional.of(hosts.network());
   }
 

@@ -1,6 +1,6 @@
 package io.silkkv.ops.chaos.nemesis;
 
-import io.silkkv.testkit.internal.network.Delays;
+import io.silkkv.testkit.internal.network.DegradableNetwork;
 import io.silkkv.testkit.internal.network.Network;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +24,7 @@ final class NetworkFaults {
     return scene.cluster().network().orElseThrow();
   }
 
-  private static Delays delays(Scene scene) {
+  private static DegradableNetwork delays(Scene scene) {
     return scene.cluster().delays().orElseThrow();
   }
 

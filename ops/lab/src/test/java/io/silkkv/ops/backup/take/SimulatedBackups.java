@@ -2,16 +2,16 @@ package io.silkkv.ops.backup.take;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.silkkv.engine.ImageReader;
 import io.silkkv.engine.SteppedEngines;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.AtomicFile;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
-import io.silkkv.node.backup.VotesFile;
+import io.silkkv.engine.tools.ImageReader;
+import io.silkkv.node.serve.backup.VotesFile;
 import io.silkkv.node.sim.SimulatedCluster;
 import io.silkkv.ops.admin.ClusterMap;
-import io.silkkv.ops.restore.Ballot;
+import io.silkkv.ops.restore.VoteTally;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
@@ -39,7 +39,7 @@ public final class SimulatedBackups {
 
   private final SimulatedCluster cluster;
   private final Host host;
-  private final Sources sources = new Sources(List.of());
+  private final ReplicaSelector sources = new ReplicaSelector(List.of());
   private final MemFileSystem files = new MemFileSystem();
   private final ImageReader reader = SteppedEngines.imageReader(files, SCRATCH);
   private boolean busy;
@@ -69,7 +69,7 @@ public final class SimulatedBackups {
       if (cut.make(LEASE, LEASE.dividedBy(2))) {
         taken.accept(restore(cut));
       }
-    } catch (Setback e) {
+    } catch (CutFailedException e) {
       cluster.world.note("a backup fails: " + e.kind());
     } catch (IOException | InterruptedException e) {
       throw new IllegalStateException(e);
@@ -95,7 +95,7 @@ public final class SimulatedBackups {
             (key, value) -> values.put(key.toUtf8(), value.toUtf8()));
       }
     }
-    Ballot ballot = new Ballot();
+    VoteTally ballot = new VoteTally();
     votes.forEach(ballot::count);
     votes.stream()
         .flatMap(image -> ballot.committed(image).stream())
@@ -129,7 +129,7 @@ public final class SimulatedBackups {
               .getData()
               .toByteArray();
       if (!Hashing.sha256().hashBytes(bytes).toString().equals(digest)) {
-        throw new Setback(Setback.Kind.DAMAGED, file.getName() + " has changed");
+        throw new CutFailedException(CutFailedException.Kind.DAMAGED, file.getName() + " has changed");
       }
       copies.put(file.getName(), bytes);
     }

@@ -11,7 +11,7 @@ import io.silkkv.ops.chaos.run.ChaosResult;
 import io.silkkv.ops.chaos.run.ChaosRun;
 import io.silkkv.ops.chaos.sabotage.FsyncAgent;
 import io.silkkv.ops.chaos.sabotage.SabotagedLauncher;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ class FsyncFaultIT {
     try (ProcessCluster cluster =
         ProcessCluster.open(
             root,
-            ClusterWish.exactly(3, TestPorts.inARow(30), 2),
+            ClusterRequest.exactly(3, TestPorts.inARow(30), 2),
             new ProcessCluster.Options(
                 List.of("engine.memtable-bytes=2MiB"),
                 0,

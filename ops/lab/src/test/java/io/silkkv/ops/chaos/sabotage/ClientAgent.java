@@ -25,7 +25,7 @@ public final class ClientAgent {
       case "scan-ends-early" ->
           SabotageAgent.change(
               instrumentation,
-              "io.silkkv.node.rpc.read.ScanPath$PassingPage",
+              "io.silkkv.node.serve.rpc.read.ScanPath$PassingPage",
               named("answer"),
               FullPageEnds.class);
       default -> throw new IllegalArgumentException(bug);

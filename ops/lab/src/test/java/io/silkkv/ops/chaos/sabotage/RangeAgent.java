@@ -9,7 +9,7 @@ import net.bytebuddy.asm.Advice;
 /** Puts a bug into range reads, views or versions, as {@link SabotageAgent} does elsewhere. */
 public final class RangeAgent {
   private static final String TRANSACTION = "io.silkkv.raftsm.transaction.";
-  private static final String PINS = "io.silkkv.node.rpc.read.PinPath";
+  private static final String PINS = "io.silkkv.node.serve.rpc.read.PinPath";
 
   private RangeAgent() {}
 
@@ -19,7 +19,7 @@ public final class RangeAgent {
       case "range-locks-ignored" ->
           change(instrumentation, TRANSACTION + "Access$Keys", "overlaps", Never.class);
       case "pages-seem-older" ->
-          change(instrumentation, "io.silkkv.node.rpc.read.PageRead", "tellSequence", Less.class);
+          change(instrumentation, "io.silkkv.node.serve.rpc.read.PageRead", "tellSequence", Less.class);
       case "versions-off-by-one" ->
           change(instrumentation, TRANSACTION + "Intent", "commitMarker", Less.class);
       case "second-look-blind" -> change(instrumentation, PINS, "changes", NoKeys.class);
@@ -28,7 +28,7 @@ public final class RangeAgent {
       case "views-miss-expiry" ->
           SabotageAgent.change(
               instrumentation,
-              "io.silkkv.node.view.Pinned",
+              "io.silkkv.node.serve.pin.PinnedState",
               named("lookAt").or(named("mayHaveExpired")),
               Never.class);
       default -> throw new IllegalArgumentException(bug);

@@ -5,7 +5,7 @@ import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.apply.ShardClock;
-import io.silkkv.raftsm.group.Chore;
+import io.silkkv.raftsm.group.SingleFlightTask;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -29,7 +29,7 @@ public final class RegressionAgent {
             SabotageAgent.Skipped.class);
         SabotageAgent.change(
             instrumentation,
-            "io.silkkv.node.member.Removals",
+            "io.silkkv.node.cluster.member.Removals",
             named("committed"),
             MapDecides.class);
       }
@@ -122,7 +122,7 @@ public final class RegressionAgent {
     private NotInAFetch() {}
 
     @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
-    static boolean enter(@Advice.FieldValue("attempts") Chore attempts) {
+    static boolean enter(@Advice.FieldValue("attempts") SingleFlightTask attempts) {
       return attempts.isUnderWay();
     }
 

@@ -6,8 +6,8 @@ import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.flush.PendingFlush;
-import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.LiveBlobFiles;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Update;
@@ -95,7 +95,7 @@ public final class SabotageAgent {
       case CUT_WITHOUT_HOLD -> {
         String sink = "io.silkkv.raftsm.propose.HoldingSink";
         change(instrumentation, sink, named("append"), NotHeld.class);
-        change(instrumentation, "io.silkkv.node.backup.Cut", named("pin"), LatePin.class);
+        change(instrumentation, "io.silkkv.node.serve.backup.BackupCut", named("pin"), LatePin.class);
       }
       case LIFETIMES_HALVED ->
           change(
@@ -104,7 +104,7 @@ public final class SabotageAgent {
               named("expiresAt"),
               HalfALife.class);
       case CHANGES_DROPPED ->
-          change(instrumentation, "io.silkkv.node.watch.Feed", named("isNew"), Overlooked.class);
+          change(instrumentation, "io.silkkv.node.serve.watch.Feed", named("isNew"), Overlooked.class);
       case RANGE_CONDITIONS_IGNORED ->
           change(
               instrumentation, "io.silkkv.raftsm.apply.RangeChecks", named("holds"), Always.class);
@@ -156,7 +156,7 @@ public final class SabotageAgent {
     @SuppressWarnings("UnusedVariable")
     @Advice.OnMethodExit
     static void exit(@Advice.Argument(0) Update update, @Advice.Return(readOnly = false) long end) {
-      end -= update.lifetimeMillis() / 2;
+      end -= update.ttlMillis() / 2;
     }
   }
 
@@ -360,7 +360,7 @@ public final class SabotageAgent {
 
     @Advice.OnMethodExit
     static void exit(@Advice.This Object tree, @Advice.Return Set<Long> numbers) {
-      numbers.removeAll(BlobCensus.of((Levels) tree).files().keySet());
+      numbers.removeAll(LiveBlobFiles.of((Levels) tree).files().keySet());
     }
   }
 

@@ -18,7 +18,7 @@ import io.silkkv.ops.chaos.run.ChaosPlan;
 import io.silkkv.ops.chaos.run.ChaosResult;
 import io.silkkv.ops.chaos.run.ChaosRun;
 import io.silkkv.ops.chaos.txn.Bank;
-import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.ops.local.Launcher;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,7 +114,7 @@ class SabotageIT {
     try (ProcessCluster cluster =
             ProcessCluster.open(
                 dir.resolve("cluster"),
-                ClusterWish.exactly(3, TestPorts.inARow(30), 2),
+                ClusterRequest.exactly(3, TestPorts.inARow(30), 2),
                 new ProcessCluster.Options(bug.settings(), bug.diskBytes(), launcher, seed),
                 System::nanoTime);
         BackupCheck backups =

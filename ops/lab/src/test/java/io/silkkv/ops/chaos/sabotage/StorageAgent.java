@@ -18,19 +18,19 @@ public final class StorageAgent {
       case "full-disk-is-fatal" ->
           SabotageAgent.change(
               instrumentation,
-              "io.silkkv.engine.volume.TableRoom",
+              "io.silkkv.engine.volume.DiskSpace",
               named("isCauseOf"),
               SabotageAgent.Skipped.class);
       case "wiped-node-keeps-its-id" ->
           SabotageAgent.change(
               instrumentation,
-              "io.silkkv.node.storage.Identity",
+              "io.silkkv.node.platform.storage.NodeIdentity",
               named("ofNewPeer"),
               SamePeer.class);
       case "backup-past-its-cut" ->
           SabotageAgent.change(
               instrumentation,
-              "io.silkkv.node.backup.Image",
+              "io.silkkv.node.serve.backup.ShardImage",
               named("sequence"),
               LaterSequence.class);
       case "missing-table-ignored" ->

@@ -3,7 +3,7 @@ package io.silkkv.ops.chaos.sabotage;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import io.silkkv.engine.api.Slice;
-import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.transaction.Intent;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Method;
@@ -28,7 +28,7 @@ public final class TransactionAgent {
       case "abort-by-timeout" ->
           SabotageAgent.change(
               instrumentation,
-              "io.silkkv.node.transaction.Finisher",
+              "io.silkkv.node.serve.transaction.IntentResolver",
               named("finish"),
               Impatient.class);
       case "votes-lost-in-a-split" ->
@@ -88,7 +88,7 @@ public final class TransactionAgent {
   public static void abort(Object node, Intent intent) throws ReflectiveOperationException {
     if (!intent.committed()) {
       Object decisions = SabotageAgent.read(node, "decisions");
-      Method abort = decisions.getClass().getDeclaredMethod("abort", Attempt.class, List.class);
+      Method abort = decisions.getClass().getDeclaredMethod("abort", TransactionAttempt.class, List.class);
       abort.setAccessible(true);
       abort.invoke(decisions, intent.attempt(), intent.spans());
     }

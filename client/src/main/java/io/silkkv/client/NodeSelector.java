@@ -1,0 +1,177 @@
+package io.silkkv.client;
+
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the node that gets a call: a replica of its shard, if one is within reach. Confined to
+ * the I/O thread.
+ */
+final class NodeSelector {
+  /** A node that is silent for so long gets no hedges, which would pile up in its stream. */
+  private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final RouteCache routes;
+  private final NodeStreams streams;
+  private final LongSupplier nanoTime;
+  private int readRotation;
+  private int hedgeRotation;
+
+  NodeSelector(RouteCache routes, NodeStreams streams, LongSupplier nanoTime) {
+    this.routes = routes;
+    this.streams = streams;
+    this.nanoTime = nanoTime;
+  }
+
+  /** The node to send a call to. */
+  NodeInfo choose(ShardMap known, Shard shard, Operation<?> operation) {
+    String wanted = operation.wantedNode();
+    NodeInfo node = wanted == null ? null : known.findNode(wanted);
+    if (node != null
+        && !operation.avoids(node.nodeId())
+        && streams.isUsable(routes.address(node))) {
+      return node;
+    }
+    NodeInfo replica =
+        operation.readMode().spreads()
+            ? chooseReplica(known, shard, operation)
+            : chooseLeader(known, shard, operation);
+    Need need = Need.of(operation, shard);
+    // A client that reaches all replicas finds the leader by itself.
+    boolean avoided = (streams.isConfined() || isElsewhere(replica)) && isAvoided(replica, need);
+    return isUsable(replica) && !avoided
+        ? replica
+        : forwarder(known, operation, need).orElse(replica);
+  }
+
+  /**
+   * A node at one of the application's endpoints, for a call whose replicas are out of reach or do
+   * not serve it. Any node forwards. Behind a load balancer it is the only way, so it is taken even
+   * after a failure.
+   */
+  private Optional<NodeInfo> forwarder(ShardMap known, Operation<?> operation, Need need) {
+    return known.nodes().stream()
+        .filter(routes::isAtEndpoint)
+        .filter(node -> isUsable(node) || (isElsewhere(node) && !operation.avoids(node.nodeId())))
+        .min(
+            Comparator.comparing((NodeInfo node) -> !isUsable(node))
+                .thenComparing(node -> isAvoided(node, need))
+                .thenComparing(node -> operation.avoids(node.nodeId())));
+  }
+
+  private boolean isUsable(NodeInfo node) {
+    return streams.isUsable(routes.address(node));
+  }
+
+  private boolean isAvoided(NodeInfo node, Need need) {
+    return streams.isAvoided(routes.address(node), need);
+  }
+
+  /** Whether the client reaches it at another address than the map's. */
+  private boolean isElsewhere(NodeInfo node) {
+    return !routes.address(node).equals(node.address());
+  }
+
+  /**
+   * The node to send a call to: the believed leader, else another replica, which forwards. One that
+   * the call avoids is taken only when there is no other.
+   */
+  private NodeInfo chooseLeader(ShardMap known, Shard shard, Operation<?> operation) {
+    String leader = routes.leaderOf(shard);
+    Predicate<String> allowed = nodeId -> !operation.avoids(nodeId);
+    Predicate<String> usable =
+        nodeId -> allowed.test(nodeId) && streams.isUsable(routes.address(known.node(nodeId)));
+    if (leader != null && known.findNode(leader) != null && usable.test(leader)) {
+      return known.node(leader);
+    }
+    String chosen = firstReplica(shard, usable);
+    if (chosen == null) {
+      chosen = firstReplica(shard, allowed);
+    }
+    return known.node(chosen == null ? shard.replicas().get(0).nodeId() : chosen);
+  }
+
+  /**
+   * The node to send a read to that any replica may answer: the one with the least of this client's
+   * calls in flight; between equals round-robin decides. Replicas that refused the read, or just
+   * failed it, come last.
+   */
+  private NodeInfo chooseReplica(ShardMap known, Shard shard, Operation<?> operation) {
+    List<ReplicaRef> replicas = shard.replicas();
+    if (operation.staleNodes().size() >= replicas.size()) {
+      operation.staleNodes().clear();
+    }
+    int first = readRotation++;
+    Need need = Need.of(operation, shard);
+    NodeInfo best = null;
+    long bestCost = Long.MAX_VALUE;
+    for (int i = 0; i < replicas.size(); i++) {
+      NodeInfo node = known.node(replicas.get(Math.floorMod(first + i, replicas.size())).nodeId());
+      long cost = cost(node, operation, need);
+      if (cost < bestCost) {
+        best = node;
+        bestCost = cost;
+      }
+    }
+    return best == null ? known.node(replicas.get(0).nodeId()) : best;
+  }
+
+  /**
+   * The node to send a hedge to: of the allowed replicas that answer, the one with the least calls
+   * in flight; between equals round-robin decides. Null when there is none.
+   */
+  @Nullable NodeInfo chooseSecond(Shard shard, Predicate<String> allowed) {
+    ShardMap known = routes.map();
+    if (known == null) {
+      return null;
+    }
+    long silentSince = nanoTime.getAsLong() - SILENCE_NANOS;
+    List<NodeInfo> nodes = new ArrayList<>();
+    for (ReplicaRef replica : shard.replicas()) {
+      NodeInfo node = known.findNode(replica.nodeId());
+      if (node != null
+          && allowed.test(node.nodeId())
+          && streams.isUsable(routes.address(node))
+          && !streams.isSilentSince(routes.address(node), silentSince)) {
+        nodes.add(node);
+      }
+    }
+    Collections.rotate(nodes, hedgeRotation++);
+    return nodes.stream()
+        .min(Comparator.comparingInt(node -> streams.outstanding(routes.address(node))))
+        .orElse(null);
+  }
+
+  /** Lower is better. The weightiest penalty is in the highest bits. */
+  private long cost(NodeInfo node, Operation<?> operation, Need need) {
+    String address = routes.address(node);
+    long failed = operation.avoids(node.nodeId()) ? 1L << 48 : 0;
+    long stale = operation.staleNodes().contains(node.nodeId()) ? 1L << 46 : 0;
+    long unreachable = streams.isUsable(address) ? 0 : 1L << 47;
+    long avoided = streams.isAvoided(address, need) ? 1L << 45 : 0;
+    return failed + stale + unreachable + avoided + streams.outstanding(address);
+  }
+
+  private @Nullable String firstReplica(Shard shard, Predicate<String> wanted) {
+    List<ReplicaRef> replicas = shard.replicas();
+    int first = Math.floorMod(routes.rotation(), replicas.size());
+    for (int i = 0; i < replicas.size(); i++) {
+      String nodeId = replicas.get((first + i) % replicas.size()).nodeId();
+      if (wanted.test(nodeId)) {
+        return nodeId;
+      }
+    }
+    return null;
+  }
+}

@@ -1,7 +1,0 @@
-/**
- * The statistics of the web console: what each node keeps, and how any node gathers them.
- */
-@NullMarked
-package io.silkkv.node.console;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What a node measures of its shards for automatic placement: their size and their load. */
-@NullMarked
-package io.silkkv.node.figures;
-
-import org.jspecify.annotations.NullMarked;

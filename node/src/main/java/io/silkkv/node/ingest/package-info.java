@@ -1,5 +1,0 @@
-/** Receives tables for bulk ingest, and proposes the log entries that name them. */
-@NullMarked
-package io.silkkv.node.ingest;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Where a call spent its time, and the log of slow calls. */
-@NullMarked
-package io.silkkv.node.latency;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Records a node's statistics, events and slow calls, and keeps them on disk.
- */
-@NullMarked
-package io.silkkv.node.recorder;
-
-import org.jspecify.annotations.NullMarked;

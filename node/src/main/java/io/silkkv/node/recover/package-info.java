@@ -1,5 +1,0 @@
-/** Makes a working cluster of the data directories that are left after a quorum was lost. */
-@NullMarked
-package io.silkkv.node.recover;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Commits, snapshot gets, and the steps that their coordinators send to the shards. */
-@NullMarked
-package io.silkkv.node.rpc.commit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Counts answered calls: their outcomes, their latencies, and where they waited. */
-@NullMarked
-package io.silkkv.node.rpc.count;
-
-import org.jspecify.annotations.NullMarked;

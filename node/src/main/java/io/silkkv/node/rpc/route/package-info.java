@@ -1,5 +1,0 @@
-/** Finds a call's shard and leader. Forwards the call there, or holds it while either changes. */
-@NullMarked
-package io.silkkv.node.rpc.route;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Writes within one shard, from their checks to the log's result. */
-@NullMarked
-package io.silkkv.node.rpc.write;
-
-import org.jspecify.annotations.NullMarked;

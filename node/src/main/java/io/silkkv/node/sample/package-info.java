@@ -1,5 +1,0 @@
-/** The one sample of a node's statistics, which all that shows or judges them reads. */
-@NullMarked
-package io.silkkv.node.sample;
-
-import org.jspecify.annotations.NullMarked;

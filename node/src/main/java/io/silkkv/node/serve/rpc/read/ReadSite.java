@@ -1,0 +1,65 @@
+package io.silkkv.node.serve.rpc.read;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.node.serve.rpc.call.ByteStrings;
+import io.silkkv.node.serve.rpc.call.PendingCall;
+import io.silkkv.node.serve.rpc.wait.OverdueKeyException;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.raftsm.transaction.Locks;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a read happens, and what must still hold when it is answered.
+ *
+ * @param replica of this node
+ * @param maxAge how old the answer may be; null for a linearizable read, which may take its time
+ * @param lapsedAt {@link Locks#lapsedAt} before the read
+ */
+record ReadSite(Replica replica, @Nullable Duration maxAge, long lapsedAt) {
+  ReadSite(Replica replica, @Nullable Duration maxAge) {
+    this(replica, maxAge, replica.locks().lapsedAt());
+  }
+
+  /**
+   * {@link Replica#millisLeft} of a key that a call has found.
+   *
+   * @throws OverdueKeyException if the call is linearizable, and came after the key's end
+   */
+  long millisLeft(PendingCall call, long expiresAt) {
+    if (expiresAt != 0 && maxAge == null && replica.isOverdue(expiresAt, call.arrivalNanos())) {
+      throw new OverdueKeyException(replica);
+    }
+    return replica.millisLeft(expiresAt);
+  }
+
+  /** Whether a key that was read before this call belongs to another shard, or may be locked. */
+  boolean lost(ByteString key) {
+    Slice end = replica.end();
+    return lapsed() || (end != null && ByteStrings.slice(key).compareTo(end) >= 0);
+  }
+
+  /**
+   * Whether {@link #lost} holds for any key of a range.
+   *
+   * @param rangeEnd behind its last key; null when it has no bound
+   */
+  boolean lostBefore(@Nullable ByteString rangeEnd) {
+    Slice end = replica.end();
+    return lapsed()
+        || (end != null && (rangeEnd == null || ByteStrings.slice(rangeEnd).compareTo(end) > 0));
+  }
+
+  private boolean lapsed() {
+    return replica.locks().lapsedAt() != lapsedAt;
+  }
+
+  /**
+   * Whether what was read before this call may be older than allowed. A pause of the process
+   * between the read and its answer counts too.
+   */
+  boolean tooOld() {
+    return maxAge != null && !replica.fresherThan(maxAge);
+  }
+}

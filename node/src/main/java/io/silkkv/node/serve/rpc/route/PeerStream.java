@@ -1,0 +1,378 @@
+package io.silkkv.node.serve.rpc.route;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Channel;
+import io.grpc.Context;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.silkkv.node.cluster.map.LeaderHints;
+import io.silkkv.node.platform.EventLoops;
+import io.silkkv.node.serve.rpc.call.CallErrors;
+import io.silkkv.node.serve.rpc.call.Outbox;
+import io.silkkv.node.serve.rpc.call.PendingCall;
+import io.silkkv.node.serve.rpc.call.StreamCalls;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Shard;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.StreamRequest;
+import io.silkkv.v1.StreamResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The forwarded calls to one other node: a gRPC stream that is opened when the first call needs it,
+ * and again after it broke. A call that was still queued here when the stream broke was certainly
+ * not applied; one that was sent may have been. Thread-safe.
+ */
+final class PeerStream implements AutoCloseable {
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  private static final long SILENT_AFTER_NANOS = 500 * NANOS_PER_MILLI;
+
+  /** Limits the calls of a message: the peer sends no reply until it has handled them all. */
+  private static final int MIN_CALL_BYTES = Limits.PACKED_BYTES / 128;
+
+  private final String peerNode;
+  private final Supplier<Channel> channel;
+  private final LeaderHints leaders;
+  private final ShardLocator locator;
+  private final EventLoops threads;
+  private final LongSupplier nanoTime;
+  private final AtomicLong lastCallId = new AtomicLong();
+
+  /** Written under the monitor. */
+  private volatile @Nullable Connection current;
+
+  /**
+   * When the first call since the last reply came; null without one. It outlasts a connection,
+   * since a new one proves nothing. A race only costs a probe.
+   */
+  private volatile @Nullable Long owesSinceNanos;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  PeerStream(
+      String peerNode,
+      Supplier<Channel> channel,
+      LeaderHints leaders,
+      ShardLocator locator,
+      EventLoops threads,
+      LongSupplier nanoTime) {
+    this.peerNode = peerNode;
+    this.channel = channel;
+    this.leaders = leaders;
+    this.locator = locator;
+    this.threads = threads;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Sends an admitted call; its answer arrives at the call.
+   *
+   * @param shard whose leader this node is believed to be; null when it is asked for something else
+   */
+  void send(PendingCall call, @Nullable Shard shard) {
+    long millisLeft = (call.deadlineNanos() - nanoTime.getAsLong()) / NANOS_PER_MILLI;
+    if (millisLeft <= 0) {
+      call.fail(CallErrors.deadlineAlreadyPassed());
+      return;
+    }
+    long id = lastCallId.incrementAndGet();
+    int timeout = (int) Math.min(millisLeft, Integer.MAX_VALUE);
+    Forwarded forwarded = new Forwarded(id, call, shard, message(call, id, timeout));
+    Connection connection = connection();
+    if (connection == null) {
+      forwarded.lost("this node is stopping");
+    } else {
+      connection.send(forwarded);
+    }
+  }
+
+  /** Whether the node owes an answer, and has sent none at all for a while. */
+  boolean isSilent() {
+    return isSilentFor(SILENT_AFTER_NANOS);
+  }
+
+  /** Whether it has also had the time to answer a probe that its silence caused. */
+  boolean isUnreachable() {
+    return isSilentFor(2 * SILENT_AFTER_NANOS);
+  }
+
+  private boolean isSilentFor(long nanos) {
+    Long since = owesSinceNanos;
+    return since != null && nanoTime.getAsLong() - since > nanos;
+  }
+
+  /**
+   * False if a probe would only pile up: here, because the connection takes no calls, or in the
+   * socket of a node that stands still. Its answer to an earlier one will show that it is back.
+   */
+  boolean takesProbe() {
+    Connection open = current;
+    if (open == null) {
+      return true;
+    }
+    boolean backedUp = !open.ready() && open.outbox.queuedBytes() > 0;
+    return !backedUp && !(open.probed && isUnreachable());
+  }
+
+  /**
+   * Fails the calls that have long been in flight and whose shards pass a test, so that their
+   * callers can retry.
+   */
+  void abandon(Predicate<Shard> hopeless) {
+    Connection open = current;
+    if (open == null) {
+      return;
+    }
+    long now = nanoTime.getAsLong();
+    for (Forwarded each : List.copyOf(open.pending.values())) {
+      if (each.shard != null
+          && now - each.sinceNanos > SILENT_AFTER_NANOS
+          && hopeless.test(each.shard)) {
+        // Even one that is still queued may leave at this moment.
+        each.call.fail(
+            CallErrors.peerGone(peerNode, each.call.unknownOutcome(), "it does not answer"));
+      }
+    }
+  }
+
+  private synchronized @Nullable Connection connection() {
+    if (closed) {
+      return null;
+    }
+    Connection open = current;
+    if (open == null) {
+      open = new Connection();
+      current = open;
+      open.start();
+    }
+    return open;
+  }
+
+  private synchronized void forget(Connection broken) {
+    if (current == broken) {
+      current = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    Connection open;
+    synchronized (this) {
+      closed = true;
+      open = current;
+      current = null;
+    }
+    if (open != null) {
+      open.stop();
+    }
+  }
+
+  /** The call as the other node gets it: one hop further, with the time that is left. */
+  private static StreamCall message(PendingCall pending, long id, int timeoutMillis) {
+    RequestHeader header =
+        pending.header().toBuilder()
+            .setHops(pending.header().getHops() + 1)
+            .setTimeoutMillis(timeoutMillis)
+            .build();
+    return StreamCalls.withHeader(pending.call(), header).setCallId(id).build();
+  }
+
+  /** A call on its way. */
+  private final class Forwarded {
+    private final long id;
+    private final PendingCall call;
+    private final @Nullable Shard shard;
+    private final StreamCall message;
+    private final long sinceNanos = nanoTime.getAsLong();
+
+    /** Set by the sender before the bytes leave, read when the stream breaks. */
+    private volatile boolean sent;
+
+    Forwarded(long id, PendingCall call, @Nullable Shard shard, StreamCall message) {
+      this.id = id;
+      this.call = call;
+      this.shard = shard;
+      this.message = message;
+    }
+
+    void answer(StreamReply reply) {
+      StreamReply.Builder answer = reply.toBuilder();
+      if (shard != null) {
+        ErrorDetail error = reply.getError();
+        String named = reply.hasError() ? error.getLeaderNodeId() : reply.getLeaderNodeId();
+        if (!named.isEmpty()) {
+          leaders.learn(shard.groupNumber(), named);
+        } else if (!reply.hasError()) {
+          answer.setLeaderNodeId(peerNode);
+        } else if (error.getReason() == Reason.NO_LEADER) {
+          // It may be cut off from the rest of its group.
+          leaders.passOver(shard, peerNode);
+        } else if (error.getReason() == Reason.SHUTTING_DOWN) {
+          leaders.passOver(shard, peerNode);
+          if (error.getApplied() == Applied.NEVER) {
+            locator.awaitLeader(call, error);
+            return;
+          }
+        }
+      }
+      call.answer(answer);
+    }
+
+    void lost(String why) {
+      if (shard != null) {
+        leaders.passOver(shard, peerNode);
+      }
+      if (sent || shard == null) {
+        call.fail(CallErrors.peerGone(peerNode, call.unknownOutcome(), why));
+      } else {
+        locator.awaitLeader(call, CallErrors.peerNotReached(shard.shardId(), peerNode, why));
+      }
+    }
+  }
+
+  /** One gRPC stream, from its opening until it breaks. */
+  private final class Connection
+      implements ClientResponseObserver<StreamRequest, StreamResponse>,
+          Outbox.Transport<Forwarded> {
+    private final Map<Long, Forwarded> pending = new ConcurrentHashMap<>();
+    private final Outbox<Forwarded> outbox =
+        new Outbox<>(
+            threads.current(),
+            this,
+            forwarded -> Math.max(MIN_CALL_BYTES, forwarded.message.getSerializedSize()),
+            Limits.PACKED_BYTES,
+            Limits.ALONE_BYTES);
+
+    private volatile @Nullable ClientCallStreamObserver<StreamRequest> requests;
+    private volatile boolean broken;
+
+    /** Whether a read index call has left since the last reply. A race only costs a probe. */
+    private volatile boolean probed;
+
+    void start() {
+      try {
+        // Not in the context of the call that happens to open it, whose end would cancel it.
+        Context.ROOT.run(() -> KvGrpc.newStub(channel.get()).stream(this));
+      } catch (RuntimeException e) {
+        // The node left the shard map, or this node is stopping.
+        lose(String.valueOf(e.getMessage()));
+      }
+    }
+
+    @Override
+    public void beforeStart(ClientCallStreamObserver<StreamRequest> stream) {
+      requests = stream;
+      stream.setOnReadyHandler(outbox::wake);
+    }
+
+    void send(Forwarded forwarded) {
+      // The outbox keeps a call beyond its deadline while the other node does not read.
+      if (!forwarded.call.hold()) {
+        return;
+      }
+      if (owesSinceNanos == null) {
+        owesSinceNanos = nanoTime.getAsLong();
+      }
+      pending.put(forwarded.id, forwarded);
+      forwarded.call.onAnswered(() -> pending.remove(forwarded.id));
+      outbox.add(forwarded);
+      if (broken) {
+        // The stream broke while the call was added: whoever removes it answers it.
+        loseAll("the connection ended");
+      }
+    }
+
+    @Override
+    public boolean ready() {
+      ClientCallStreamObserver<StreamRequest> stream = requests;
+      return broken || (stream != null && stream.isReady());
+    }
+
+    @Override
+    public void send(List<Forwarded> items) {
+      ClientCallStreamObserver<StreamRequest> stream = requests;
+      StreamRequest.Builder message = StreamRequest.newBuilder();
+      for (Forwarded item : items) {
+        item.call.letGo();
+        if (!broken && !item.call.isAnswered()) {
+          item.sent = true;
+          if (item.message.hasReadIndex()) {
+            probed = true;
+          }
+          message.addCalls(item.message);
+        }
+      }
+      if (stream == null || message.getCallsCount() == 0) {
+        return;
+      }
+      try {
+        stream.onNext(message.build());
+      } catch (RuntimeException e) {
+        // The stream ended meanwhile; gRPC reports it through onError as well.
+        lose(KvErrors.fromStatus(e).getMessage());
+      }
+    }
+
+    @Override
+    public void onNext(StreamResponse response) {
+      owesSinceNanos = null;
+      probed = false;
+      for (StreamReply reply : response.getRepliesList()) {
+        Forwarded forwarded = pending.remove(reply.getCallId());
+        if (forwarded != null) {
+          forwarded.answer(reply);
+        }
+      }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      lose(KvErrors.fromStatus(failure).getMessage());
+    }
+
+    @Override
+    public void onCompleted() {
+      lose("it ended the connection");
+    }
+
+    void stop() {
+      ClientCallStreamObserver<StreamRequest> stream = requests;
+      if (stream != null) {
+        stream.cancel("this node is stopping", null);
+      }
+      lose("this node is stopping");
+    }
+
+    private void lose(String why) {
+      broken = true;
+      forget(this);
+      loseAll(why);
+      outbox.wake();
+    }
+
+    private void loseAll(String why) {
+      for (Long id : List.copyOf(pending.keySet())) {
+        Forwarded forwarded = pending.remove(id);
+        if (forwarded != null) {
+          forwarded.lost(why);
+        }
+      }
+    }
+  }
+}

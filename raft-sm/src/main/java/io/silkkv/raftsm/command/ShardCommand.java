@@ -1,4 +1,0 @@
-package io.silkkv.raftsm.command;
-
-/** A command in the log of a group, and the shard that it is for. */
-public record ShardCommand(long shardId, Command command) {}

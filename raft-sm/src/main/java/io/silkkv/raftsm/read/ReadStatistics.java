@@ -1,0 +1,18 @@
+package io.silkkv.raftsm.read;
+
+/**
+ * Statistics of a replica's follower reads.
+ *
+ * @param rounds questions to the leader
+ * @param shared reads that waited for them
+ * @param refused reads that were refused, because the leader did not answer, the log was not
+ *     applied in time, or the state was older than allowed
+ */
+public record ReadStatistics(long rounds, long shared, long refused) {
+  public static final ReadStatistics NONE = new ReadStatistics(0, 0, 0);
+
+  /** Both together. */
+  public ReadStatistics plus(ReadStatistics other) {
+    return new ReadStatistics(rounds + other.rounds, shared + other.shared, refused + other.refused);
+  }
+}

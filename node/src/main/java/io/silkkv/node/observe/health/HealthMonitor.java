@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Feeds this node's {@link SlowNodeDetector} with samples, and publishes its verdicts. It asks the neighbours
  * only while one of them or this node has work, looks slow, or reaches no leader. It works on the
- * thread of the {@link Sampler}. Thread-safe.
+ * thread of the {@code NodeSampler}. Thread-safe.
  */
 public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     implements AutoCloseable {

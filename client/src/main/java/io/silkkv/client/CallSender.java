@@ -110,7 +110,8 @@ final class CallSender {
     StreamCall.Builder call = StreamCall.newBuilder().setCallId(++lastCallId);
     operation.fill(call, header.build());
     StreamCall request = call.build();
-    TrafficClass link = context.options().bulk().apart() ? TrafficClass.of(request) : TrafficClass.SHORT;
+    TrafficClass link =
+        context.options().bulk().apart() ? TrafficClass.of(request) : TrafficClass.SHORT;
     NodeStream stream = context.streams().forCall(request, address, link);
     Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, window, now);
     boolean needsLeader = !mode.spreads() && operation.wantedNode() == null;

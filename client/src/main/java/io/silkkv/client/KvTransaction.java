@@ -128,7 +128,8 @@ public final class KvTransaction implements Reads {
         .thenCompose(scan -> finish(scan, advance(scan)));
   }
 
-  private CompletableFuture<List<KvEntry>> finish(TransactionScan scan, @Nullable ScanOptions lacking) {
+  private CompletableFuture<List<KvEntry>> finish(
+      TransactionScan scan, @Nullable ScanOptions lacking) {
     return lacking == null
         ? CompletableFuture.completedFuture(scan.entries())
         : source

@@ -58,7 +58,8 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
       GetShardMapRequest request,
       ClientLoop loop,
       StreamObserver<GetShardMapResponse> answer) {
-    MapRequest sent = new MapRequest(streams, streams.at(address, TrafficClass.SHORT), loop, answer);
+    MapRequest sent =
+        new MapRequest(streams, streams.at(address, TrafficClass.SHORT), loop, answer);
     ClientCalls.asyncUnaryCall(sent.call, request, sent);
     sent.giveUpAfter(TIMEOUT_NANOS);
   }

@@ -87,7 +87,8 @@ final class NodeStreams {
 
   /** The stream to an address; made, but not connected, when it is asked for first. */
   NodeStream at(String address, TrafficClass link) {
-    NodeStream stream = (link == TrafficClass.SHORT ? small : bulk).computeIfAbsent(address, opener);
+    NodeStream stream =
+        (link == TrafficClass.SHORT ? small : bulk).computeIfAbsent(address, opener);
     NodeStream other = stream.isUsable() ? null : established(address);
     return other == null ? stream : other;
   }

@@ -102,7 +102,8 @@ final class ReplyHandler implements NodeStream.Replies {
       stream.abandon(attempt);
       // Other nodes would only forward the calls of a busy leader back to it.
       boolean busy =
-          verdict == AttemptMonitor.Verdict.TIMED_OUT && attempt.nodeId().equals(attempt.awaitedLeader());
+          verdict == AttemptMonitor.Verdict.TIMED_OUT
+              && attempt.nodeId().equals(attempt.awaitedLeader());
       Reason reason = busy ? Reason.DEADLINE_EXCEEDED : Reason.UNAVAILABLE;
       if (verdict == AttemptMonitor.Verdict.TIMED_OUT) {
         attempt.operation().chargeToken();

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's copy of the shard map and of its {@link LeaderCache}. The {@link MapLoader} fills it,
- * and the routing in errors patches it. Confined to the I/O thread.
+ * The client's copy of the shard map and of its {@link LeaderCache}. The {@link MapLoader} fills
+ * it, and the routing in errors patches it. Confined to the I/O thread.
  */
 final class RouteCache {
   private final NodeAddresses addresses;

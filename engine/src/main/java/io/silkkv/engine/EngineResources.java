@@ -148,11 +148,11 @@ public final class EngineResources implements AutoCloseable {
     this.nanoTime = nanoTime;
     this.budget = new MemTableBudget(slabs, nanoTime);
     this.diskSpace = new DiskSpace(slabs::usedBytes);
-    this.writeRates = new WriteController(slabs.budgetBytes(), slabs::usedBytes, spaceBudget, nanoTime);
+    this.writeRates =
+        new WriteController(slabs.budgetBytes(), slabs::usedBytes, spaceBudget, nanoTime);
     slabs.onShortage(budget::check);
     ticker.add(ranges::choose);
-    ticker.add(
-        () -> spaceBudget.allocate(diskSpace.available(), ticker.writes().isInIdlePeriod()));
+    ticker.add(() -> spaceBudget.allocate(diskSpace.available(), ticker.writes().isInIdlePeriod()));
     ticker.add(writeRates::update);
     ticker.add(() -> budget.follow(ticker.writes().isInIdlePeriod(), io.bursts()));
     io.watchMemory(() -> slabs.budgetBytes() - slabs.usedBytes());
@@ -179,7 +179,8 @@ public final class EngineResources implements AutoCloseable {
             InstantSource.system(),
             seed);
     resources.ticker.start();
-    resources.cache.onShortage(resources.jobs.slot(JobPool.CLEANUP, resources.cache::grow)::request);
+    resources.cache.onShortage(
+        resources.jobs.slot(JobPool.CLEANUP, resources.cache::grow)::request);
     // As long as flushes keep up, memtables take no more.
     long ahead = options.memtableBudgetBytes() / 2;
     resources.jobs.slot(JobPool.CLEANUP, () -> resources.slabs.fill(ahead)).request();

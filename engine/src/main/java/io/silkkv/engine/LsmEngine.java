@@ -291,8 +291,7 @@ public final class LsmEngine implements StorageEngine {
 
   private void report() {
     stallCheck.recheck();
-    compactions.report(
-        writer.writtenBytes(), resources.ticker().writes(), resources.spaceBudget());
+    compactions.report(writer.writtenBytes(), resources.ticker().writes(), resources.spaceBudget());
     store.findLoss(versions.durable().version(), damaged);
     resumeAfterShortage();
     purgeIfAsked();

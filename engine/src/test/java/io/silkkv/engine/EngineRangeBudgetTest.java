@@ -55,7 +55,8 @@ class EngineRangeBudgetTest {
   private final List<Shard> shards = new ArrayList<>();
 
   /** Without deeper jobs, which the I/O scheduler pauses in a peak. */
-  private List<JobPool> pools = List.of(JobPool.FLUSH, JobPool.L0, JobPool.BACKLOG, JobPool.CLEANUP);
+  private List<JobPool> pools =
+      List.of(JobPool.FLUSH, JobPool.L0, JobPool.BACKLOG, JobPool.CLEANUP);
 
   EngineRangeBudgetTest() {
     budget(BUDGET);

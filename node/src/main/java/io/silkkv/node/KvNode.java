@@ -114,7 +114,9 @@ public final class KvNode implements AutoCloseable {
     EarlySteps early = new EarlySteps(given, prelude);
     config =
         given.completed(
-            DirectoryClaim.await(given, machine, prelude.quiet(), early), given.self().id(), List.of());
+            DirectoryClaim.await(given, machine, prelude.quiet(), early),
+            given.self().id(),
+            List.of());
     core = new NodeCore(config, machine, faults, closers, early);
     NodeMetrics metrics = closers.add("metrics", new NodeMetrics(core.replicas()));
     metrics.of(machine::reopenedFiles).counter("tables_reopens", Long::doubleValue);

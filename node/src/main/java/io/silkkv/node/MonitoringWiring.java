@@ -80,7 +80,9 @@ final class MonitoringWiring {
             inputs(), replicas, maps, state, serving.contact::leaderless, data, loop.nanoTime());
     recorder = recorder();
     vitals = new VitalsService(data.counters(), status, events::recent, recorder);
-    intervals = new IntervalBuilder(recorder, data.counters(), data.loads().hotKeys(), health.roundTrips(), loop);
+    intervals =
+        new IntervalBuilder(
+            recorder, data.counters(), data.loads().hotKeys(), health.roundTrips(), loop);
   }
 
   private NodeSampler sampler() {

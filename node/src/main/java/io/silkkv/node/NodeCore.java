@@ -112,9 +112,7 @@ public final class NodeCore implements AutoCloseable {
     return services;
   }
 
-  /**
-   * Refuses the gRPC calls that are meant for another node, cluster or incarnation.
-   */
+  /** Refuses the gRPC calls that are meant for another node, cluster or incarnation. */
   public ServerInterceptor addressee() {
     return Addressee.guard(
         base.nodeId,

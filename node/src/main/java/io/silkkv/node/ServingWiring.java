@@ -77,7 +77,14 @@ final class ServingWiring {
     var catchUp =
         new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), contact::isOut, nanoTime);
     space =
-        new ReplicaDiskSpace(nodeId, disks::statistics, peers::recent, maps, replicas, loop.serialExecutor(), nanoTime);
+        new ReplicaDiskSpace(
+            nodeId,
+            disks::statistics,
+            peers::recent,
+            maps,
+            replicas,
+            loop.serialExecutor(),
+            nanoTime);
     health = base.closers.add("health monitor", healthMonitor());
     state = new NodeState(faults, maps, catchUp, replicas, space, disks.volumes(), health::verdict);
     readiness = new Readiness(peerId, maps, catchUp, contact, state);
@@ -111,7 +118,8 @@ final class ServingWiring {
 
   private DataPlane dataPlane() {
     var self = new DataPlane.Self(nodeId, true);
-    var made = new DataPlane(self, replicas, maps, base.channels, NodeOptions.rpc(config), state, loop);
+    var made =
+        new DataPlane(self, replicas, maps, base.channels, NodeOptions.rpc(config), state, loop);
     base.refreshMapBy(made::refreshMap);
     made.readMetaOnlyIf(base.incarnation::isOpen);
     made.beginWith(initialState());
@@ -145,7 +153,10 @@ final class ServingWiring {
     var options = AccessControl.Options.of(config);
     var rules =
         new RulesStore(
-            data.meta(), maps, node -> base.channels.channel(node, TrafficClass.SHORT), loop.platform());
+            data.meta(),
+            maps,
+            node -> base.channels.channel(node, TrafficClass.SHORT),
+            loop.platform());
     var made = new AccessControl(options, base.volumes.data(), rules, faults, loop);
     state.require("users and roles", "known", made::problem);
     return made;

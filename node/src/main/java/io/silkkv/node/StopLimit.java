@@ -7,7 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process when a clean stop does not: whoever restarts nodes counts on a bound, and an orchestrator kills what outlives it. Nothing is lost, because the next start applies the rest of the log. Logs the stacks of the threads, so that the cause can be found.
+ * Ends the process when a clean stop does not: whoever restarts nodes counts on a bound, and an
+ * orchestrator kills what outlives it. Nothing is lost, because the next start applies the rest of
+ * the log. Logs the stacks of the threads, so that the cause can be found.
  */
 final class StopLimit {
   private static final Logger LOG = LoggerFactory.getLogger(StopLimit.class);

@@ -14,9 +14,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.function.LongSupplier;
 
-/**
- * Runs the {@link WarmUp} of a starting node, and tells it when the cluster needs that node.
- */
+/** Runs the {@link WarmUp} of a starting node, and tells it when the cluster needs that node. */
 final class Warming {
   private Warming() {}
 

@@ -33,9 +33,7 @@ class WarmingTest {
     assertThat(rehearses("node.warm-up-after-outage=true")).isTrue();
   }
 
-  /**
-   * Each reading of the clock takes a day, so a rehearsal ends as soon as it has its directory.
-   */
+  /** Each reading of the clock takes a day, so a rehearsal ends as soon as it has its directory. */
   private boolean rehearses(String... settings) throws IOException {
     NodeConfig config = firstOfTwo(settings);
     AtomicBoolean rehearsed = new AtomicBoolean();

@@ -77,8 +77,10 @@ public final class ShardReplica implements Replica, AutoCloseable {
    * Puts a command into the log of the shard's group.
    *
    * @return completes when the command is applied here, on the thread that applies: continue
-   *     elsewhere with anything that takes long or blocks. Fails with a {@link io.silkkv.raftsm.propose.ProposalException}.
-   *     A {@link io.silkkv.raftsm.propose.TimedOutcome}, unless it is refused at once or needs a {@link RangePrecheck}
+   *     elsewhere with anything that takes long or blocks. Fails with a {@link
+   *     io.silkkv.raftsm.propose.ProposalException}. A {@link
+   *     io.silkkv.raftsm.propose.TimedOutcome}, unless it is refused at once or needs a {@link
+   *     RangePrecheck}
    */
   @Override
   public CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender) {

@@ -516,7 +516,8 @@ class SharedGroupsTest {
   }
 
   /** Holds the applying thread of an only replica right after a change. */
-  private void whileApplyingWaits(long group, ShardSetChange change, Runnable task) throws Exception {
+  private void whileApplyingWaits(long group, ShardSetChange change, Runnable task)
+      throws Exception {
     CompletableFuture<Void> waiting = new CompletableFuture<>();
     CompletableFuture<Void> done = new CompletableFuture<>();
     cluster.observe(

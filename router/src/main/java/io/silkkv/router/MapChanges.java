@@ -51,7 +51,9 @@ public final class MapChanges {
               + " of the shard map, which were not asked for");
     }
     ManualPlacements holds =
-        changes.hasHolds() ? ManualPlacements.fromProto(changes.getHolds()) : known.grouping().holds();
+        changes.hasHolds()
+            ? ManualPlacements.fromProto(changes.getHolds())
+            : known.grouping().holds();
     Grouping grouping = Grouping.fromProto(changes.getGrouping(), holds);
     Map<Long, Group> groups = new TreeMap<>();
     known.groups().forEach(group -> groups.put(group.number(), group));

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A withdrawal races with the group, so {@link #withdraw} only marks replicas and deletes none.
  * The leader stops changing the group, and {@link #halted} then keeps those that vote.
  *
- * <p>An operator changes the replicas of one shard, which holds them (see {@link ManualPlacements}). If it
- * shares its group, it is first handed to a new one; until then a withdrawal takes effect at once.
- * Drains and lost disks change whole groups, and so does withdrawing or redirecting such a change.
+ * <p>An operator changes the replicas of one shard, which holds them (see {@link
+ * ManualPlacements}). If it shares its group, it is first handed to a new one; until then a
+ * withdrawal takes effect at once. Drains and lost disks change whole groups, and so does
+ * withdrawing or redirecting such a change.
  *
  * <p>The planner may be quicker than an operator. So a request for what is so already, or under
  * way, only holds the replicas.

@@ -503,7 +503,9 @@ public final class ShardMap {
             message.getShardsList().stream().map(Shard::fromProto).toList());
     // A map from before automatic placement, or from a recovery, does not say who placed what.
     ManualPlacements holds =
-        message.hasHolds() ? ManualPlacements.fromProto(message.getHolds()) : ManualPlacements.inherited(shards);
+        message.hasHolds()
+            ? ManualPlacements.fromProto(message.getHolds())
+            : ManualPlacements.inherited(shards);
     return of(
         message.getVersion(),
         clusterId,

@@ -54,7 +54,8 @@ class FeatureLevelTest {
 
     ShardMap early = FeatureLevel.raised(stored(released, 3));
     assertThat(early.grouping().holds()).isEqualTo(new ManualPlacements(Set.of(2L), Set.of(3L)));
-    assertThat(FeatureLevel.raised(stored(released, 4)).grouping().holds()).isEqualTo(ManualPlacements.NONE);
+    assertThat(FeatureLevel.raised(stored(released, 4)).grouping().holds())
+        .isEqualTo(ManualPlacements.NONE);
   }
 
   @Test

@@ -13,9 +13,13 @@ import org.junit.jupiter.api.Test;
 class TrafficClassTest {
   @Test
   void scansAndLargeWritesAreBulk() {
-    assertThat(TrafficClass.of(StreamCall.newBuilder().setGet(GetRequest.getDefaultInstance()).build()))
+    assertThat(
+            TrafficClass.of(
+                StreamCall.newBuilder().setGet(GetRequest.getDefaultInstance()).build()))
         .isEqualTo(TrafficClass.SHORT);
-    assertThat(TrafficClass.of(StreamCall.newBuilder().setScan(ScanRequest.getDefaultInstance()).build()))
+    assertThat(
+            TrafficClass.of(
+                StreamCall.newBuilder().setScan(ScanRequest.getDefaultInstance()).build()))
         .isEqualTo(TrafficClass.BULK);
     assertThat(TrafficClass.of(put(Limits.ALONE_BYTES / 2))).isEqualTo(TrafficClass.SHORT);
     assertThat(TrafficClass.of(put(Limits.ALONE_BYTES))).isEqualTo(TrafficClass.BULK);

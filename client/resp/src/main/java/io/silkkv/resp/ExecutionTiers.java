@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A multilevel feedback queue, which keeps short work from waiting for long work. An execution
- * begins on the event loop. Whenever its {@link WorkBudget} is spent, it begins again in the next tier,
- * which allows 64 times as much. So it waits only for executions of about its own size, and its
- * false starts cost little.
+ * begins on the event loop. Whenever its {@link WorkBudget} is spent, it begins again in the next
+ * tier, which allows 64 times as much. So it waits only for executions of about its own size, and
+ * its false starts cost little.
  *
  * <p>A tier serves in order, and a connection has one round at a time, so connections share it
  * fairly. No thread starts before it is needed. Confined to the event loop, where all results
@@ -56,7 +56,8 @@ final class ExecutionTiers implements AutoCloseable {
     return start(0, false, execute);
   }
 
-  private <T> CompletableFuture<T> start(long bytes, boolean refusable, Function<WorkBudget, T> execute) {
+  private <T> CompletableFuture<T> start(
+      long bytes, boolean refusable, Function<WorkBudget, T> execute) {
     try {
       return CompletableFuture.completedFuture(execute.apply(new WorkBudget(LOOP_STEPS)));
     } catch (WorkBudget.Spent tooLong) {
@@ -84,7 +85,8 @@ final class ExecutionTiers implements AutoCloseable {
       this.next = next;
     }
 
-    <T> CompletableFuture<T> execute(long bytes, boolean refusable, Function<WorkBudget, T> execute) {
+    <T> CompletableFuture<T> execute(
+        long bytes, boolean refusable, Function<WorkBudget, T> execute) {
       if (bytes > 0 && heldBytes > MAX_HELD_BYTES) {
         return CompletableFuture.failedFuture(Refusal.busy());
       }
@@ -95,7 +97,8 @@ final class ExecutionTiers implements AutoCloseable {
                 if (refusable && loop.ticker().nanoTime() - deadline > 0) {
                   throw Refusal.busy();
                 }
-                return execute.apply(new WorkBudget(refusable || next != null ? steps : Long.MAX_VALUE));
+                return execute.apply(
+                    new WorkBudget(refusable || next != null ? steps : Long.MAX_VALUE));
               },
               threads)
           .whenCompleteAsync((result, failure) -> heldBytes -= bytes, loop)

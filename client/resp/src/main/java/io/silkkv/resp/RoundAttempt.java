@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RoundAttempt {
   /** What all attempts of one keyspace use. */
-  record Context(AsyncKvClient client, RoundReader reads, WatchRegistry watches, GatewayContext shared) {}
+  record Context(
+      AsyncKvClient client, RoundReader reads, WatchRegistry watches, GatewayContext shared) {}
 
   /**
    * The result of executing the jobs on a draft.
@@ -122,7 +123,10 @@ final class RoundAttempt {
             ? shared.tiers().execute(bytes, effort -> execute(read, effort))
             : shared
                 .scripts()
-                .execute(script.connection, bytes, () -> execute(read, new WorkBudget(ExecutionTiers.MAX_STEPS))))
+                .execute(
+                    script.connection,
+                    bytes,
+                    () -> execute(read, new WorkBudget(ExecutionTiers.MAX_STEPS))))
         .thenCompose(
             executed ->
                 executed.missing().isEmpty()

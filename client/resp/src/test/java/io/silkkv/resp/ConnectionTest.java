@@ -38,7 +38,8 @@ class ConnectionTest {
         new GatewaySettings(
             new Databases(""), Login.REQUIRED, false, false, false, 1, BUFFER_BYTES);
     var shared =
-        new GatewayContext(settings, channel.eventLoop(), Clock.systemUTC(), new RespMetrics(meters));
+        new GatewayContext(
+            settings, channel.eventLoop(), Clock.systemUTC(), new RespMetrics(meters));
     var session = new Session(1, new Logins(KvClient::builder, shared), shared);
     var socket =
         new ChannelOutboundHandlerAdapter() {

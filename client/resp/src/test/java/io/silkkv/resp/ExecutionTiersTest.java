@@ -62,8 +62,10 @@ class ExecutionTiersTest {
       var unused = start(() -> tiers.execute(0, taking(ExecutionTiers.MAX_STEPS)));
     }
 
-    assertThat(start(() -> tiers.execute(0, taking(ExecutionTiers.LOOP_STEPS))).join()).isEqualTo("loop");
-    assertThat(start(() -> tiers.execute(0, taking(ExecutionTiers.MIDDLE_STEPS))).join()).contains("middle");
+    assertThat(start(() -> tiers.execute(0, taking(ExecutionTiers.LOOP_STEPS))).join())
+        .isEqualTo("loop");
+    assertThat(start(() -> tiers.execute(0, taking(ExecutionTiers.MIDDLE_STEPS))).join())
+        .contains("middle");
     gate.complete(null);
     assertThat(stuck.join()).contains("long");
   }
@@ -72,18 +74,22 @@ class ExecutionTiersTest {
   void workBeyondTheLastTierIsRefusedUnlessItsWriteIsApplied() {
     assertThatThrownBy(start(() -> tiers.execute(0, taking(ExecutionTiers.MAX_STEPS + 1)))::join)
         .hasMessageContaining("split it");
-    assertThat(start(() -> tiers.executeAgain(taking(ExecutionTiers.MAX_STEPS + 1))).join()).contains("long");
+    assertThat(start(() -> tiers.executeAgain(taking(ExecutionTiers.MAX_STEPS + 1))).join())
+        .contains("long");
   }
 
   @Test
   void aTierThatHoldsTooMuchTakesNoMoreValues() {
-    CompletableFuture<String> stuck = startStuck(ExecutionTiers.MAX_HELD_BYTES + 1, ExecutionTiers.MIDDLE_STEPS);
+    CompletableFuture<String> stuck =
+        startStuck(ExecutionTiers.MAX_HELD_BYTES + 1, ExecutionTiers.MIDDLE_STEPS);
 
     assertThatThrownBy(start(() -> tiers.execute(1, taking(ExecutionTiers.MIDDLE_STEPS)))::join)
         .matches(Refusal::isOverload);
-    assertThat(start(() -> tiers.executeAgain(taking(ExecutionTiers.MIDDLE_STEPS))).join()).contains("middle");
+    assertThat(start(() -> tiers.executeAgain(taking(ExecutionTiers.MIDDLE_STEPS))).join())
+        .contains("middle");
     gate.complete(null);
     stuck.join();
-    assertThat(start(() -> tiers.execute(1, taking(ExecutionTiers.MIDDLE_STEPS))).join()).contains("middle");
+    assertThat(start(() -> tiers.execute(1, taking(ExecutionTiers.MIDDLE_STEPS))).join())
+        .contains("middle");
   }
 }

@@ -180,7 +180,8 @@ final class BlobGcJobs {
         blobFiles.files().values().stream()
             .filter(file -> !held.contains(file.number()))
             .filter(file -> file.garbageBytes() * 100.0 >= (double) file.valueBytes() * percent)
-            .sorted(Comparator.comparingLong(BlobGcJobs::grade).thenComparing(BlobFileUsage::number))
+            .sorted(
+                Comparator.comparingLong(BlobGcJobs::grade).thenComparing(BlobFileUsage::number))
             .toList();
     long wanted = batchBytes();
     long moved = 0;

@@ -111,7 +111,10 @@ final class CompactionPicker {
    * @param tree without jobs under way
    */
   Step next(
-      JobPool pool, CompactionContext tree, CompactionOptions options, PartialCompaction.Sizes sizes) {
+      JobPool pool,
+      CompactionContext tree,
+      CompactionOptions options,
+      PartialCompaction.Sizes sizes) {
     review(tree.levels(), tree.diskSpace().atMost());
     if (tree.flags().begun().isEmpty() && running.stream().noneMatch(Candidate::leavesLevelZero)) {
       releaseReservation();
@@ -139,7 +142,8 @@ final class CompactionPicker {
             null, conflicts.stream().filter(job -> first.isUrgent() && !job.isUrgent()).toList());
       }
       boolean goesOn =
-          first.leavesLevelZero() && !Collections.disjoint(tree.flags().begun(), first.job().numbers());
+          first.leavesLevelZero()
+              && !Collections.disjoint(tree.flags().begun(), first.job().numbers());
       PartialCompaction partial =
           PartialCompaction.of(
               first.job(), goesOn, sizes, tree.diskSpace().plus(goesOn ? reservedBytes : 0));
@@ -169,7 +173,8 @@ final class CompactionPicker {
     List<Candidate> overlapping =
         running.stream().filter(job -> job.job().conflictsWith(next.job())).toList();
     List<Candidate> leaving = running.stream().filter(Candidate::leavesLevelZero).toList();
-    boolean full = next.leavesLevelZero() && leaving.size() >= options.get(EngineOption.MAX_L0_JOBS);
+    boolean full =
+        next.leavesLevelZero() && leaving.size() >= options.get(EngineOption.MAX_L0_JOBS);
     return overlapping.isEmpty() && full ? leaving : overlapping;
   }
 

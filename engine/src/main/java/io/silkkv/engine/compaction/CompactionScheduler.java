@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the compactions of one engine. It describes the {@link CompactionContext} to its {@link
- * CompactionPicker}, starts a bounded number of jobs in each thread pool, and cancels deep jobs that conflict
- * with urgent ones.
+ * CompactionPicker}, starts a bounded number of jobs in each thread pool, and cancels deep jobs
+ * that conflict with urgent ones.
  *
  * <p>Thread-safe. Under its lock it asks for the open views and inspects jobs; no file is touched.
  * Callers hold no lock, unless a method says that it takes none.
@@ -246,7 +246,9 @@ public final class CompactionScheduler {
    * disk is known to stop it. Takes no lock.
    */
   public boolean isPurging() {
-    return callbacks.purge().getAsBoolean() && !hasNoUrgentJob() && !callbacks.stopped().getAsBoolean();
+    return callbacks.purge().getAsBoolean()
+        && !hasNoUrgentJob()
+        && !callbacks.stopped().getAsBoolean();
   }
 
   /** Whether no urgent job is due or under way, so level 0 needs no bandwidth. Takes no lock. */
@@ -274,7 +276,8 @@ public final class CompactionScheduler {
    *
    * @param memtables takes no lock
    */
-  public WriteController.Account account(WriteController rates, Supplier<WriteController.Memtables> memtables) {
+  public WriteController.Account account(
+      WriteController rates, Supplier<WriteController.Memtables> memtables) {
     return rates.account(
         () -> {
           CompactionOptions use = options.get();

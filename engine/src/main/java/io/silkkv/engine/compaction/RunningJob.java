@@ -58,7 +58,8 @@ final class RunningJob {
   /** The first failure of a part. Written under the lock. */
   private volatile @Nullable Throwable failure;
 
-  RunningJob(CompactionJob job, CompactionPicker.Start start, CompactionScheduler.Callbacks engine) {
+  RunningJob(
+      CompactionJob job, CompactionPicker.Start start, CompactionScheduler.Callbacks engine) {
     this.job = job;
     this.start = start;
     this.engine = engine;

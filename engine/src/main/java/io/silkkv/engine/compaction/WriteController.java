@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 
 /**
  * Computes the write rate of each engine of a node: the bytes a second that it may take. Each
- * {@link Backlog} allows a rate by the one rule of {@link DrainRate}, and the lowest counts. What the
- * backlogs of the node allow is shared out: engines that want little get it, and the others equal
- * parts of the rest.
+ * {@link Backlog} allows a rate by the one rule of {@link DrainRate}, and the lowest counts. What
+ * the backlogs of the node allow is shared out: engines that want little get it, and the others
+ * equal parts of the rest.
  *
  * <p>Thread-safe. It has no thread: whoever asks for a rate that is out of date updates all, unless
  * somebody else does. Engines are sampled under its lock, and take none for that.

@@ -72,7 +72,8 @@ public final class CachePreloader {
     this.io = context.io();
     this.stopped = context.stopped();
     this.misses = cache.misses();
-    this.slot = context.jobs().slot(JobPool.WARM, this::runOnce, () -> expected.get() == null ? 0 : 1);
+    this.slot =
+        context.jobs().slot(JobPool.WARM, this::runOnce, () -> expected.get() == null ? 0 : 1);
   }
 
   /** The tree may have tables that were written elsewhere, or before the start. */

@@ -308,7 +308,9 @@ final class BandwidthController {
     double claimable = bursts ? 0 : MAX_AMPLIFICATION * logged;
 
     IoAllocation.Requests counted =
-        requests == null ? IoAllocation.Requests.UNLIMITED : requests.allocate(floor, claimable, size);
+        requests == null
+            ? IoAllocation.Requests.UNLIMITED
+            : requests.allocate(floor, claimable, size);
     if (bursts || (known && needs.due() > 0)) {
       var claim = new FsyncBudget.Claim(FLUSHED_PER_BYTE * logged, 0, claimable);
       counted =

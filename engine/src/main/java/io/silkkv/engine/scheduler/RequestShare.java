@@ -74,7 +74,8 @@ final class RequestShare {
    * the IOPS, or compactions would lose bandwidth that is idle.
    */
   CapacityEstimator.Verdict about(CapacityEstimator other, CapacityEstimator.Verdict verdict) {
-    boolean excused = verdict == CapacityEstimator.Verdict.CONGESTED && volume.used() > other.used();
+    boolean excused =
+        verdict == CapacityEstimator.Verdict.CONGESTED && volume.used() > other.used();
     return excused ? CapacityEstimator.Verdict.UNKNOWN : verdict;
   }
 

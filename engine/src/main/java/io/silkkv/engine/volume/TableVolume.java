@@ -67,7 +67,11 @@ public final class TableVolume {
    * @param space must not wait
    */
   public TableVolume(
-      Path path, Role role, IoScheduler scheduler, Supplier<VolumeSpace> space, LongSupplier nanoTime) {
+      Path path,
+      Role role,
+      IoScheduler scheduler,
+      Supplier<VolumeSpace> space,
+      LongSupplier nanoTime) {
     this.path = path;
     this.pool = Pool.of(path);
     this.role = role;

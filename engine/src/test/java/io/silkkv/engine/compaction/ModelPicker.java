@@ -46,7 +46,8 @@ final class ModelPicker {
     return arrears;
   }
 
-  WriteController.Account account(WriteController rates, Supplier<WriteController.Memtables> memtables) {
+  WriteController.Account account(
+      WriteController rates, Supplier<WriteController.Memtables> memtables) {
     return rates.account(
         () ->
             new WriteController.Load(

@@ -129,7 +129,10 @@ final class NodeModel {
   private double hotShare;
 
   private record Work(
-      Shard shard, CompactionPicker.Start start, ModelTree.Merged merged, VirtualVolume.Transfer bytes) {
+      Shard shard,
+      CompactionPicker.Start start,
+      ModelTree.Merged merged,
+      VirtualVolume.Transfer bytes) {
     JobPool pool() {
       return start.candidate().pool();
     }

@@ -128,7 +128,9 @@ class IoPolicyTest {
   @Test
   void theOptionsOfSilkAreDocumented() throws IOException {
     SettingsReference.assertDocumented(
-        SilkSettings.CATALOG, Path.of("../docs/reference/settings.md"), Path.of("docs/scheduler.md"));
+        SilkSettings.CATALOG,
+        Path.of("../docs/reference/settings.md"),
+        Path.of("docs/scheduler.md"));
   }
 
   private static SilkSettings silk(String text) {

@@ -48,7 +48,8 @@ class CongestionDetectorTest {
   @Test
   void pausesOfTheProcessAreNotCongestion() {
     for (int i = 0; i < 30; i++) {
-      assertThat(window(1500, MILLI / 10, i % 5 == 0 ? 11 : 0, 20 * MILLI)).isEqualTo(Verdict.CLEAR);
+      assertThat(window(1500, MILLI / 10, i % 5 == 0 ? 11 : 0, 20 * MILLI))
+          .isEqualTo(Verdict.CLEAR);
     }
   }
 

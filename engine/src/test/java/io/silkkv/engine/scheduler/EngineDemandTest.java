@@ -40,7 +40,8 @@ class EngineDemandTest {
   @Test
   void whatTheFlushHasMovedIsNotNeededAnyMore() {
     run(5, 8 * MB, 64 * MB, 64 * MB, 0);
-    demand.sample(new EngineLoad(written, 64 * MB, 32 * MB, 0, 0, false, 1), 48 * MB, 0, 4, time + 1);
+    demand.sample(
+        new EngineLoad(written, 64 * MB, 32 * MB, 0, 0, false, 1), 48 * MB, 0, 4, time + 1);
     assertThat(demand.flushNeed()).isCloseTo(5.0 * MB, within(0.1 * MB));
   }
 

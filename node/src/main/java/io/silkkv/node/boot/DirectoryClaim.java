@@ -20,7 +20,8 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks a node's data directory. An empty one is claimed, and its node waits at its {@link FirstStartEndpoint} until it knows its cluster.
+ * Locks a node's data directory. An empty one is claimed, and its node waits at its {@link
+ * FirstStartEndpoint} until it knows its cluster.
  */
 public final class DirectoryClaim {
   private DirectoryClaim() {}
@@ -91,8 +92,8 @@ public final class DirectoryClaim {
     }
   }
 
-  private static GrpcEndpoint listen(NodeConfig config, LocalMachine machine, FirstStartEndpoint lobby)
-      throws IOException {
+  private static GrpcEndpoint listen(
+      NodeConfig config, LocalMachine machine, FirstStartEndpoint lobby) throws IOException {
     NodeAddress address = config.listen().address();
     return PortBinding.on(
         "address",

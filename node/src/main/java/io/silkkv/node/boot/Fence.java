@@ -64,7 +64,8 @@ public final class Fence {
    * Puts the stored moves into effect, and watches until the loop ends.
    *
    * @return what it finds out about the incarnation ids of the other nodes
-   * @throws StartException when the node is elsewhere, a majority belongs to another incarnation, or its cluster runs too old a release
+   * @throws StartException when the node is elsewhere, a majority belongs to another incarnation,
+   *     or its cluster runs too old a release
    * @throws DataDirectoryException when its cluster was recovered without it
    */
   public static PeerIncarnations start(

@@ -19,7 +19,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * What a node does before a clean stop, so that the others notice little and the next start is quick: leaderships move away, memtables are flushed. Both are optional, and have a time limit; the stop is safe without them.
+ * What a node does before a clean stop, so that the others notice little and the next start is
+ * quick: leaderships move away, memtables are flushed. Both are optional, and have a time limit;
+ * the stop is safe without them.
  */
 public final class GracefulShutdown {
 

@@ -16,9 +16,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Checks and logs the resources of a starting node's machine, and loads the native libraries.
- */
+/** Checks and logs the resources of a starting node's machine, and loads the native libraries. */
 public final class Host {
   private static final Logger LOG = LoggerFactory.getLogger(Host.class);
 

@@ -15,7 +15,8 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * Receives the events, faults and log statistics of this node's replicas, and passes them on to the parts that need them. Thread-safe.
+ * Receives the events, faults and log statistics of this node's replicas, and passes them on to the
+ * parts that need them. Thread-safe.
  */
 public final class NodeListener implements ReplicaListener {
   private final FaultHandler faults;
@@ -55,23 +56,17 @@ public final class NodeListener implements ReplicaListener {
     isShard = exists;
   }
 
-  /**
-   * From now on this is told of splits, new shard sets and new leaders; must return fast.
-   */
+  /** From now on this is told of splits, new shard sets and new leaders; must return fast. */
   public void onChange(Runnable listener) {
     whenChanged = listener;
   }
 
-  /**
-   * From now on this hears of a new shard set before anybody else, under no lock of Raft.
-   */
+  /** From now on this hears of a new shard set before anybody else, under no lock of Raft. */
   public void onShardSetChange(Runnable listener) {
     whenShardSetChanged = listener;
   }
 
-  /**
-   * From now on this is told when a leader steps down because of its disk; must return fast.
-   */
+  /** From now on this is told when a leader steps down because of its disk; must return fast. */
   public void onAbdication(Runnable listener) {
     whenAbdicated = listener;
   }

@@ -44,7 +44,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the volumes of a node: each gets a {@link DiskWatch}, an I/O scheduler and a measured bandwidth.
+ * Opens the volumes of a node: each gets a {@link DiskWatch}, an I/O scheduler and a measured
+ * bandwidth.
  */
 public final class NodeVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);
@@ -262,9 +263,7 @@ public final class NodeVolumes {
     return new Further(directory, disk, watch, death);
   }
 
-  /**
-   * Logs cannot go to another volume, so tables leave space for them.
-   */
+  /** Logs cannot go to another volume, so tables leave space for them. */
   private static VolumeSpace firstSpace(DiskWatch watch, boolean withLogs) {
     VolumeSpace all = space(watch);
     long forLogs = withLogs ? Math.min(all.totalBytes() / 8, LOG_BYTES) : 0;

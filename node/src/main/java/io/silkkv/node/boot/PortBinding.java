@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.net.BindException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Binds a port, with an error that names the setting to change.
- */
+/** Binds a port, with an error that names the setting to change. */
 public final class PortBinding {
   private PortBinding() {}
 

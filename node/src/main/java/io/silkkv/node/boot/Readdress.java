@@ -46,7 +46,8 @@ public final class Readdress {
       NodeInfo here = NodeOptions.info(config.self(), self.peerId());
       confirm.accept(moves);
       // Also where the map is lost, or the cluster has a wrong address of this node.
-      directory.writeMoves(moves.plus(new AddressChanges(List.of(new AddressChanges.Move(here, here)))));
+      directory.writeMoves(
+          moves.plus(new AddressChanges(List.of(new AddressChanges.Move(here, here)))));
     }
   }
 

@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.function.ToLongFunction;
 
 /**
- * Lowers default sizes on small volumes. A full volume gets free space again only if a compaction fits into its reserve, which is a twentieth of it. Sizes that an operator has chosen stay.
+ * Lowers default sizes on small volumes. A full volume gets free space again only if a compaction
+ * fits into its reserve, which is a twentieth of it. Sizes that an operator has chosen stay.
  */
 public final class SmallVolumes {
   private static final int TABLES_PER_VOLUME = 128;

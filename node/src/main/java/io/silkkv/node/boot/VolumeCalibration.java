@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the bandwidth and IOPS of a volume. Unless they are configured, it measures them once, and keeps them in the file VOLUME of the directory. For one thread.
+ * Finds the bandwidth and IOPS of a volume. Unless they are configured, it measures them once, and
+ * keeps them in the file VOLUME of the directory. For one thread.
  */
 public final class VolumeCalibration {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeCalibration.class);
@@ -45,7 +46,8 @@ public final class VolumeCalibration {
    *
    * @param root a data directory, or another volume of a node
    * @param millis length of each of the four parts
-   * @throws io.silkkv.node.platform.storage.DataDirectoryException when it is in use or no data directory
+   * @throws io.silkkv.node.platform.storage.DataDirectoryException when it is in use or no data
+   *     directory
    * @throws IOException when the volume fails or is full
    */
   public static VolumeMeasurement measureOffline(Path root, int millis, LongSupplier nanoTime)
@@ -73,7 +75,8 @@ public final class VolumeCalibration {
     }
   }
 
-  private static VolumeCalibration of(MeasuredDirectory directory, FileSystem files, LongSupplier nanoTime) {
+  private static VolumeCalibration of(
+      MeasuredDirectory directory, FileSystem files, LongSupplier nanoTime) {
     return new VolumeCalibration(
         directory,
         new VolumeProbe(files, nanoTime, new SplittableRandom(nanoTime.getAsLong())),

@@ -56,9 +56,7 @@ public interface Machine {
   /** Starts the I/O scheduler and background jobs; see {@link EngineResources#create}. */
   EngineResources startEngines(Mount files, IoCounters counters, EngineResources.Options options);
 
-  /**
-   * Starts the schedulers and jobs of further volumes; see {@link SeveralVolumes#start}.
-   */
+  /** Starts the schedulers and jobs of further volumes; see {@link SeveralVolumes#start}. */
   Volumes startVolumes(
       EngineResources resources,
       Path root,

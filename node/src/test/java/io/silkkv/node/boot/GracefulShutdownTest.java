@@ -34,9 +34,7 @@ class GracefulShutdownTest {
     return new NodeInfo("n" + number, "h:" + number, "h:1" + number, "h:2" + number);
   }
 
-  /**
-   * The peers that n1 hands its leadership to, of which n2 has most of the log.
-   */
+  /** The peers that n1 hands its leadership to, of which n2 has most of the log. */
   private static List<String> transfers(StatusSource peers) {
     FakeShard shard = new FakeShard(2);
     shard.leader = "n1";

@@ -121,7 +121,8 @@ class VolumeCalibrationTest {
     try (DataDirectory directory = open()) {
       assertThat(directory.readVolume().device()).isEqualTo(found.device());
     }
-    assertThatThrownBy(() -> VolumeCalibration.measureOffline(root.resolve("none"), 5, System::nanoTime))
+    assertThatThrownBy(
+            () -> VolumeCalibration.measureOffline(root.resolve("none"), 5, System::nanoTime))
         .hasMessageContaining("no data directory");
   }
 
@@ -129,7 +130,8 @@ class VolumeCalibrationTest {
   void theFileKeepsIopsAndMayLackThem() throws IOException {
     try (DataDirectory directory = open()) {
       String older = "silkkv-volume 1\ndevice d\nmeasured " + NOON + "\nwrite 1\nread 2\nboth 3\n";
-      directory.writeVolume(new VolumeMeasurement("d", NOON, new VolumeProbe.Result(1, 2, 3, 3000)));
+      directory.writeVolume(
+          new VolumeMeasurement("d", NOON, new VolumeProbe.Result(1, 2, 3, 3000)));
       assertThat(root.resolve("VOLUME")).hasContent(older + "iops 3000");
       assertThat(directory.readVolume().result().budget().iops()).isEqualTo(3000);
 

@@ -140,7 +140,9 @@ class BatchesTest extends TransactionFixture {
 
     List<PartSpan> spans = List.of(span("h"), span("y"));
     List<CompletableFuture<CommandResult>> votes =
-        IntStream.range(0, 2).mapToObj(part -> prepare(new TransactionAttempt(1, 1, 1), spans, part)).toList();
+        IntStream.range(0, 2)
+            .mapToObj(part -> prepare(new TransactionAttempt(1, 1, 1), spans, part))
+            .toList();
     votes.forEach(this::await);
     assertThat(failedCondition(absent("y"), absent("a"))).as("behind a lock").isZero();
   }

@@ -24,9 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * TTLs over times in which no replica counts. All wall clocks differ by minutes, and drift.
- */
+/** TTLs over times in which no replica counts. All wall clocks differ by minutes, and drift. */
 class DowntimeTest {
   private static final Duration SHORT = Duration.ofSeconds(60);
   private static final Duration OUTAGE = Duration.ofSeconds(90);

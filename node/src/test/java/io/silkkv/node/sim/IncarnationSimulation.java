@@ -281,9 +281,7 @@ final class IncarnationSimulation {
         });
   }
 
-  /**
-   * No value may pass from one incarnation to the other.
-   */
+  /** No value may pass from one incarnation to the other. */
   private void checkApart() {
     for (SimulatedNode node : cluster.nodes) {
       if (founding(node)

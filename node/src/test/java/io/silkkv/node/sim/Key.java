@@ -24,9 +24,7 @@ final class Key {
     /** Puts, some of them large, and every fifth write a delete. */
     REGISTER,
     COUNTER,
-    /**
-     * Puts with a TTL, mostly far enough apart to expire.
-     */
+    /** Puts with a TTL, mostly far enough apart to expire. */
     LEASE
   }
 

@@ -106,9 +106,7 @@ record Layout(
     return nodes.stream().filter(node -> isFounder(node) || node.equals(name)).toList();
   }
 
-  /**
-   * A copy with its own {@code cluster.nodes}.
-   */
+  /** A copy with its own {@code cluster.nodes}. */
   NodeConfig config(String name, boolean joins, boolean founded, List<String> listed) {
     int wantedGroups = groups == 0 && !founded ? splits.size() + 1 : Math.max(1, groups);
     Map<Setting<?>, Object> given = new HashMap<>();

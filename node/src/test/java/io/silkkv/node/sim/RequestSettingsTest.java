@@ -57,7 +57,8 @@ class RequestSettingsTest extends SettingsFixture {
     world.after(
         Duration.ofMillis(500),
         () ->
-            seen.complete(new Hang(statistics(RequestClass.DISK_READ).running(), !recent.isEmpty())));
+            seen.complete(
+                new Hang(statistics(RequestClass.DISK_READ).running(), !recent.isEmpty())));
     return await(seen);
   }
 

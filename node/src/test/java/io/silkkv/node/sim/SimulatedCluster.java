@@ -68,9 +68,7 @@ public final class SimulatedCluster {
   /** The label of the disk that each Raft peer has started on. */
   private final Map<String, String> disks = new HashMap<>();
 
-  /**
-   * The incarnation ids of the clusters that these nodes have been before.
-   */
+  /** The incarnation ids of the clusters that these nodes have been before. */
   private final Set<UUID> earlier = new HashSet<>();
 
   private ShardMap newest;
@@ -140,9 +138,7 @@ public final class SimulatedCluster {
     forgetDisks();
   }
 
-  /**
-   * Peer ids repeat in another incarnation.
-   */
+  /** Peer ids repeat in another incarnation. */
   void forgetDisks() {
     disks.clear();
   }
@@ -282,9 +278,7 @@ public final class SimulatedCluster {
         });
   }
 
-  /**
-   * Why one replica may not be lost now; empty when every group has three intact voters.
-   */
+  /** Why one replica may not be lost now; empty when every group has three intact voters. */
   Optional<String> weakness() {
     for (Group group : newest.groups()) {
       if (group.changing() || group.replicas().size() < ShardMap.REPLICAS) {

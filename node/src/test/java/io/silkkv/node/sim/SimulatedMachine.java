@@ -127,6 +127,7 @@ final class SimulatedMachine implements Machine, EventLoops {
       LongSupplier usableBytes,
       LongSupplier logSpace)
       throws IOException {
-    return server.startReplicas(options, resources, engine, listener, channels, usableBytes, logSpace);
+    return server.startReplicas(
+        options, resources, engine, listener, channels, usableBytes, logSpace);
   }
 }

@@ -340,9 +340,7 @@ final class SimulatedNode {
     quotas.put(volume, disk.files().usedBytes(volume) + freeBytes);
   }
 
-  /**
-   * Fills all volumes to the last byte, once a job has found space for an SST file.
-   */
+  /** Fills all volumes to the last byte, once a job has found space for an SST file. */
   void fillUnderATable(Duration time) {
     Predicate<Call> due =
         oneOfTheNext(

@@ -78,7 +78,9 @@ class StrandedLocksTest extends TransactionFixture {
   void aLockedRangeStopsReadsAndWritesAtBothItsEnds() {
     strand("f");
     List<PartSpan> spans = List.of(PartSpan.before(Slice.utf8("b"), Slice.utf8("d")), span("z"));
-    var step = new Prepare(new TransactionAttempt(1, 1000, 1), spans, 0, 0, List.of(), Prepare.Mode.BUDGETED);
+    var step =
+        new Prepare(
+            new TransactionAttempt(1, 1000, 1), spans, 0, 0, List.of(), Prepare.Mode.BUDGETED);
     var range = Mutation.DeleteRange.newBuilder().setStart(bytes("b")).setEnd(bytes("d"));
     call(
         StreamCall.newBuilder()
@@ -245,7 +247,8 @@ class StrandedLocksTest extends TransactionFixture {
   }
 
   private void lock(String key, long attempt) {
-    assertThat(await(prepare(new TransactionAttempt(1, attempt, 1), List.of(span(key), span("z")), 0)))
+    assertThat(
+            await(prepare(new TransactionAttempt(1, attempt, 1), List.of(span(key), span("z")), 0)))
         .isInstanceOf(CommandResult.Prepared.class);
   }
 

@@ -115,7 +115,8 @@ abstract class TransactionFixture {
   }
 
   /** Plays a coordinator that asks one part to put its key, and dies. */
-  CompletableFuture<CommandResult> prepare(TransactionAttempt attempt, List<PartSpan> spans, int part) {
+  CompletableFuture<CommandResult> prepare(
+      TransactionAttempt attempt, List<PartSpan> spans, int part) {
     return sendPart(
         vote(attempt, spans, part), write(put(spans.get(part).first().toUtf8(), "voted")));
   }

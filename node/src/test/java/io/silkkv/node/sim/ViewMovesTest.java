@@ -12,9 +12,7 @@ import io.silkkv.v1.TransferLeadershipRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * The leadership and the replica of a pin move while its view is open.
- */
+/** The leadership and the replica of a pin move while its view is open. */
 class ViewMovesTest extends ViewFixture {
   @Override
   Layout layout() {

@@ -98,12 +98,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule packagesAreFreeOfCycles =
-      slices()
-          .matching("io.silkkv.(**)")
-          .should()
-          .beFreeOfCycles()
-          
-          .allowEmptyShould(true);
+      slices().matching("io.silkkv.(**)").should().beFreeOfCycles().allowEmptyShould(true);
 
   /** The roots of these modules only wire their packages together. */
   @ArchTest
@@ -162,9 +157,9 @@ class ArchitectureTest {
                               "io.silkkv.engine.api",
                               "io.silkkv.engine.ingest",
                               "io.silkkv.engine.options",
-"io.silkkv.engine.rebuild",
+                              "io.silkkv.engine.rebuild",
                               "io.silkkv.engine.setting",
-"io.silkkv.engine.tools",
+                              "io.silkkv.engine.tools",
                               "io.silkkv.engine.volume",
                               "io.silkkv.engine.io"))))
           .allowEmptyShould(true);
@@ -304,7 +299,8 @@ class ArchitectureTest {
   /**
    * Each package under a root may use only itself and those of later layers.
    *
-   * @param layers the names in each, separated by spaces; the empty name is the root itself, and one that ends in {@code ..} includes its subpackages
+   * @param layers the names in each, separated by spaces; the empty name is the root itself, and
+   *     one that ends in {@code ..} includes its subpackages
    */
   private static ArchRule layers(String root, String... layers) {
     ArchRule rule =

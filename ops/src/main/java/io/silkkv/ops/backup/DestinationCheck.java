@@ -35,7 +35,8 @@ record DestinationCheck(AdminClient admin, String place, Consumer<String> notes)
    * @param acceptsNew whether the user knows that it is another one
    * @param timeout how long the meta shard may be without a leader
    */
-  void require(BackupCatalog catalog, boolean acceptsNew, Duration timeout) throws InterruptedException {
+  void require(BackupCatalog catalog, boolean acceptsNew, Duration timeout)
+      throws InterruptedException {
     List<String> present = catalog.markers();
     List<String> known = known(catalog.runtime(), timeout);
     if (!Collections.disjoint(known, present)) {

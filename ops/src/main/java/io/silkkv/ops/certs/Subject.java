@@ -70,7 +70,8 @@ public record Subject(CertificateKind holder, String name, List<String> hosts) {
     return name;
   }
 
-  static Subject of(CertificateKind holder, X509Certificate certificate) throws CertificateParsingException {
+  static Subject of(CertificateKind holder, X509Certificate certificate)
+      throws CertificateParsingException {
     RDN[] names =
         X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded())
             .getRDNs(BCStyle.CN);

@@ -67,7 +67,8 @@ public final class LocalCluster implements AutoCloseable {
    * @throws OpsException when the directory is in use or unreadable
    */
   public static LocalCluster open(
-      Path root, ClusterRequest wanted, Launcher launcher, LongSupplier nanoClock) throws IOException {
+      Path root, ClusterRequest wanted, Launcher launcher, LongSupplier nanoClock)
+      throws IOException {
     return open(root, wanted, launcher, nanoClock, port -> true);
   }
 
@@ -76,7 +77,11 @@ public final class LocalCluster implements AutoCloseable {
    * cluster, so that the next attempt may choose others.
    */
   public static LocalCluster open(
-      Path root, ClusterRequest wanted, Launcher launcher, LongSupplier nanoClock, IntPredicate isFree)
+      Path root,
+      ClusterRequest wanted,
+      Launcher launcher,
+      LongSupplier nanoClock,
+      IntPredicate isFree)
       throws IOException {
     ClusterDirectory directory = new ClusterDirectory(root);
     directory.lock();

@@ -116,7 +116,9 @@ public final class Selection implements AutoCloseable {
               + " backup list', and give --at latest --backup ID with any backup of the right one");
     }
     // If none is readable, reading one says what is wrong.
-    return clusters.isEmpty() ? catalog.read(Collections.max(ids)).incarnationId() : clusters.get(0);
+    return clusters.isEmpty()
+        ? catalog.read(Collections.max(ids)).incarnationId()
+        : clusters.get(0);
   }
 
   private String newestBackup(String incarnationId) {

@@ -20,7 +20,8 @@ public final class NodeCommand implements Runnable {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The node's configuration file; its keys are listed in docs/reference/settings.md.")
+      description =
+          "The node's configuration file; its keys are listed in docs/reference/settings.md.")
   private @Nullable Path config;
 
   @Option(

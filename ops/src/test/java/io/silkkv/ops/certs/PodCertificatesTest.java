@@ -89,7 +89,8 @@ class PodCertificatesTest {
 
     assertThat(provide(true)).containsExactly("silkkv-gateway-ca", "silkkv-gateway");
     X509Certificate gateway = certificate("silkkv-gateway", "tls.crt");
-    assertThat(Subject.of(CertificateKind.GATEWAY, gateway).hosts()).contains("silkkv-resp.shop.svc");
+    assertThat(Subject.of(CertificateKind.GATEWAY, gateway).hosts())
+        .contains("silkkv-resp.shop.svc");
     assertThat(List.of("silkkv-node", "silkkv-root", "silkkv-gateway"))
         .filteredOn(secret -> hasSigned(secret, gateway))
         .containsExactly("silkkv-gateway");

@@ -73,7 +73,8 @@ class KubernetesScaleIT {
     mountSecret("root", certs, CertificateDirectory.ROOT, CertificateKind.CLIENT);
   }
 
-  private void mountSecret(String name, CertificateDirectory certs, Subject subject, CertificateKind holder)
+  private void mountSecret(
+      String name, CertificateDirectory certs, Subject subject, CertificateKind holder)
       throws IOException {
     Path secret = Files.createDirectories(root.resolve("run/silkkv/" + name));
     Files.copy(certs.certificate(subject), secret.resolve("tls.crt"));

@@ -47,7 +47,8 @@ class ConsolePicture {
   void take(@TempDir Path dir) throws Exception {
     List<String> splitAt =
         IntStream.range(1, SHARDS).mapToObj(shard -> user(shard * USERS / SHARDS)).toList();
-    ClusterRequest request = new ClusterRequest(3, TestPorts.inARow(30), null, splitAt, UUID::randomUUID);
+    ClusterRequest request =
+        new ClusterRequest(3, TestPorts.inARow(30), null, splitAt, UUID::randomUUID);
     try (Browser browser = new Browser();
         LocalCluster cluster =
             LocalCluster.open(dir, request, TestCluster.launcher(), System::nanoTime);

@@ -218,7 +218,13 @@ class RespIT {
   void takenPortsAndMissingCredentialsEndAStart() throws IOException {
     silkkv("up", "--resp", plain, "--dir", dir.resolve("other")).ends(75, "--resp PORT");
     silkkv("resp", endpoint, "--listen", plain).ends(75, "with --listen");
-    silkkv("resp", endpoint, "--listen", TestPorts.inARow(1), "--cacert", certs.ca(CertificateKind.NODE))
+    silkkv(
+            "resp",
+            endpoint,
+            "--listen",
+            TestPorts.inARow(1),
+            "--cacert",
+            certs.ca(CertificateKind.NODE))
         .ends(77, "");
   }
 }

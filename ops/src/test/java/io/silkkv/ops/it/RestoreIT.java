@@ -202,7 +202,8 @@ class RestoreIT {
   @Test
   void aClusterThatIsFoundedAgainWithItsIdIsAnother() throws Exception {
     Path backups = dir.resolve("backups");
-    ClusterRequest same = new ClusterRequest(1, TestPorts.inARow(10), 1, null, () -> new UUID(7, 0));
+    ClusterRequest same =
+        new ClusterRequest(1, TestPorts.inARow(10), 1, null, () -> new UUID(7, 0));
     String token;
     try (TestCluster first = cluster(dir.resolve("first"), same)) {
       first.client().put("a", "precious");

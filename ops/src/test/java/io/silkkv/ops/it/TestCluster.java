@@ -131,7 +131,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** For tests in which no process must die: the nodes share this JVM's loaded classes. */
-  static TestCluster inThisJvm(Path dir, ClusterRequest request, String... settings) throws Exception {
+  static TestCluster inThisJvm(Path dir, ClusterRequest request, String... settings)
+      throws Exception {
     LocalCluster cluster = LocalCluster.open(dir, request, LAUNCHER, System::nanoTime);
     TestCluster started = new TestCluster(cluster, List.of(settings));
     try {

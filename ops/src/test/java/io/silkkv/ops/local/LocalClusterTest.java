@@ -53,7 +53,8 @@ class LocalClusterTest {
 
   @Test
   void commandsFindAClusterWithoutOptionsByDefault() throws IOException {
-    try (LocalCluster cluster = open(new ClusterRequest(null, null, null, null, () -> ID), good())) {
+    try (LocalCluster cluster =
+        open(new ClusterRequest(null, null, null, null, () -> ID), good())) {
       assertThat(cluster.spec().endpoints())
           .containsExactly("127.0.0.1:7400", "127.0.0.1:7410", "127.0.0.1:7420");
     }

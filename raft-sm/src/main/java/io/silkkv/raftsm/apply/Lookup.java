@@ -33,7 +33,9 @@ public record Lookup(StorageEngine engine, Slice key, long maxValueBytes) {
 
   /** What a command reads if its conditions hold. Reads no file. */
   public static List<Lookup> of(
-      Command command, StorageEngine engine, Function<TransactionAttempt, @Nullable Intent> intents) {
+      Command command,
+      StorageEngine engine,
+      Function<TransactionAttempt, @Nullable Intent> intents) {
     List<Lookup> all = new ArrayList<>();
     for (Condition condition : command.conditions()) {
       int bytes = condition instanceof Condition.ValueEquals equals ? equals.value().length() : 0;

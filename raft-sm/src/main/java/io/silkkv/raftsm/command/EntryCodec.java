@@ -361,7 +361,8 @@ public final class EntryCodec {
               equals -> (long) varintSize(equals.version()),
               equals -> UpdateCodec.bytes(equals.value()),
               range ->
-                  UpdateCodec.bytes(KeyInterval.storedEnd(range.end())) + varintSize(range.sequence()));
+                  UpdateCodec.bytes(KeyInterval.storedEnd(range.end()))
+                      + varintSize(range.sequence()));
     }
     bytes += varintSize(command.mutations().count());
     for (Mutation mutation : command.mutations().mutations()) {

@@ -9,7 +9,8 @@ import java.util.Comparator;
  * @param number rises with each attempt of that node
  * @param nonce random, because a node that restarts may use a number again
  */
-public record TransactionAttempt(long coordinator, long number, long nonce) implements Comparable<TransactionAttempt> {
+public record TransactionAttempt(long coordinator, long number, long nonce)
+    implements Comparable<TransactionAttempt> {
   private static final Comparator<TransactionAttempt> ORDER =
       Comparator.comparingLong(TransactionAttempt::number)
           .thenComparingLong(TransactionAttempt::coordinator)

@@ -68,7 +68,12 @@ public sealed interface TransactionStep {
 
     /** One that knows all parts and wants no versions. */
     public Prepare(
-        TransactionAttempt attempt, List<PartSpan> spans, int part, long counters, List<Slice> reads, Mode mode) {
+        TransactionAttempt attempt,
+        List<PartSpan> spans,
+        int part,
+        long counters,
+        List<Slice> reads,
+        Mode mode) {
       this(attempt, spans, part, counters, reads, mode, spans.size(), null);
     }
 

@@ -286,7 +286,8 @@ public final class StallDetector {
     for (String voter : voters) {
       if (!voter.equals(view.self())) {
         long match = log.matchIndex(voter);
-        IndexPauses pauses = followers.computeIfAbsent(voter, id -> new IndexPauses(Long.MAX_VALUE));
+        IndexPauses pauses =
+            followers.computeIfAbsent(voter, id -> new IndexPauses(Long.MAX_VALUE));
         pauses.observe(match, match < sent && log.answers(voter));
         common =
             match > own.index()

@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 
 /**
  * Keeps the writers of a node from outrunning its sweeps. While a shard's sweep is {@linkplain
- * ExpirySweep#isLate late}, each new key with a TTL adds to the debt, and every four keys that the sweep
- * gets through pay for three. Beyond a limit, late shards take such keys only as fast as they are
- * paid for. So a backlog shrinks however slow the disk or the log is, and writers that are slower
- * than the sweeps notice nothing.
+ * ExpirySweep#isLate late}, each new key with a TTL adds to the debt, and every four keys that the
+ * sweep gets through pay for three. Beyond a limit, late shards take such keys only as fast as they
+ * are paid for. So a backlog shrinks however slow the disk or the log is, and writers that are
+ * slower than the sweeps notice nothing.
  *
  * <p>Thread-safe.
  */

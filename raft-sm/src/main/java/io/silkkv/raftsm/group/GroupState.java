@@ -381,7 +381,8 @@ public final class GroupState implements AutoCloseable {
         storeFailed = false;
       } catch (IOException e) {
         if (!storeFailed) {
-          LOG.warn("group {}: its log stays until the shard set can be stored", shardSet.group(), e);
+          LOG.warn(
+              "group {}: its log stays until the shard set can be stored", shardSet.group(), e);
         }
         storeFailed = true;
       }

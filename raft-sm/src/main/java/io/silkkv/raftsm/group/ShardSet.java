@@ -172,7 +172,8 @@ public final class ShardSet {
     }
     ShardSet shardSet = new ShardSet(group, read(in), in.varint(), in.varint() - 1);
     for (int left = in.count(SMALLEST_ENTRY_BYTES); left > 0; left--) {
-      shardSet.put(new ShardSetEntry(in.varint(), read(in), in.varint() - 1, read(in), in.varint()));
+      shardSet.put(
+          new ShardSetEntry(in.varint(), read(in), in.varint() - 1, read(in), in.varint()));
     }
     in.end();
     return shardSet;

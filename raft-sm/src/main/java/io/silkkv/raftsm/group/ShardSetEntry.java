@@ -24,7 +24,8 @@ public record ShardSetEntry(
 
   /** The step that an entry is for this shard. */
   ShardStep step(Position entry) {
-    return new ShardStep(last.index(), entry.term() + offset.term(), entry.index() + offset.index());
+    return new ShardStep(
+        last.index(), entry.term() + offset.term(), entry.index() + offset.index());
   }
 
   /** After that step. */

@@ -47,7 +47,8 @@ public record GroupEnvironment(
         logLimits::entries,
         threads.apply(ReplicaThreads.Work.LOG_REPLAY),
         threads.apply(ReplicaThreads.Work.SNAPSHOT),
-        new ApplyReadAhead.Readers(threads.apply(ReplicaThreads.Work.READ_AHEAD), options.diskReaders()),
+        new ApplyReadAhead.Readers(
+            threads.apply(ReplicaThreads.Work.READ_AHEAD), options.diskReaders()),
         nanoTime);
   }
 }

@@ -17,7 +17,10 @@ import java.util.concurrent.Executor;
  * @param claims its own, so that the group's snapshots and repairs do not see the child
  */
 record SplitPreparation(
-    ShardSetChange.SplitShard divide, GroupState state, ShardStores.Claims claims, Executor executor)
+    ShardSetChange.SplitShard divide,
+    GroupState state,
+    ShardStores.Claims claims,
+    Executor executor)
     implements Preparation {
   @Override
   public long newShardId() {

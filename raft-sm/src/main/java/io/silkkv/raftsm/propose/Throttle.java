@@ -203,7 +203,8 @@ final class Throttle implements AutoCloseable {
       Level level, Slot slot, double earliestNanos, double neededNanos, long now) {
     level.refusingNanos = level.promisedNanos - now < 0 ? now : level.refusingNanos;
     double longest =
-        (double) Math.min(FIRST_RETRY_NANOS + now - level.refusingNanos, WaitEstimator.MAX_RETRY_NANOS);
+        (double)
+            Math.min(FIRST_RETRY_NANOS + now - level.refusingNanos, WaitEstimator.MAX_RETRY_NANOS);
     double due = Math.max(Math.max(0, earliestNanos), (double) (level.promisedNanos - now));
     level.promisedNanos = now + (long) Math.min(due + neededNanos, longest);
     long millis = TimeUnit.NANOSECONDS.toMillis((long) Math.min(due, longest));

@@ -13,6 +13,7 @@ public record ReadStatistics(long rounds, long shared, long refused) {
 
   /** Both together. */
   public ReadStatistics plus(ReadStatistics other) {
-    return new ReadStatistics(rounds + other.rounds, shared + other.shared, refused + other.refused);
+    return new ReadStatistics(
+        rounds + other.rounds, shared + other.shared, refused + other.refused);
   }
 }

@@ -151,7 +151,8 @@ public record RecoveryFiles(FileSystem files, Path root, Path logRoot) {
           .formatAlone(self.peerId(), self.raftAddress(), new LogEnd(START.term(), START.index()));
       if (group.number() != ShardMap.META_SHARD_ID) {
         List<Long> shardIds = map.shardsOf(group.number()).stream().map(Shard::shardId).toList();
-        shardSet(root, id).write(InitialShardSet.of(group.number(), map.version(), shardIds, START));
+        shardSet(root, id)
+            .write(InitialShardSet.of(group.number(), map.version(), shardIds, START));
       }
     }
     discardScratch();

@@ -48,7 +48,11 @@ public final class StoreIngests {
   }
 
   private @Nullable List<CommandResult> applyTo(
-      Open now, LogEntry.Ingestion entry, @Nullable Path file, BooleanSupplier giveUp, ShardStep step) {
+      Open now,
+      LogEntry.Ingestion entry,
+      @Nullable Path file,
+      BooleanSupplier giveUp,
+      ShardStep step) {
     IngestApplier applier = new IngestApplier(now.engine(), now.state());
     Ingest ingest = entry.ingest();
     if (file == null && applier.needsTable(entry) && !giveUp.getAsBoolean()) {

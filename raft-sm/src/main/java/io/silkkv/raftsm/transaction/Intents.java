@@ -29,7 +29,8 @@ public final class Intents {
   /** Beyond these, the lowest floor becomes that of all coordinators. */
   private static final int MAX_FLOORS = 256;
 
-  private final ConcurrentNavigableMap<TransactionAttempt, Intent> intents = new ConcurrentSkipListMap<>();
+  private final ConcurrentNavigableMap<TransactionAttempt, Intent> intents =
+      new ConcurrentSkipListMap<>();
   private final Locks locks = new Locks();
   private final NavigableMap<Long, Long> floors = new TreeMap<>();
   private long lowestFloor;

@@ -63,7 +63,11 @@ public final class Locks {
    * @param released opens when it ends
    */
   public record Held(
-      Slice key, @Nullable Slice end, TransactionAttempt attempt, List<PartSpan> spans, Latch released) {
+      Slice key,
+      @Nullable Slice end,
+      TransactionAttempt attempt,
+      List<PartSpan> spans,
+      Latch released) {
 
     /** The first key behind it. */
     public Slice behind() {

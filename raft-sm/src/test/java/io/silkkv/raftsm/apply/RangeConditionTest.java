@@ -101,7 +101,8 @@ class RangeConditionTest {
               engine.applied().sequence()
                   + (random.nextInt(40) == 0 ? 1 : -random.nextInt(1 << random.nextInt(5))));
       conditions.add(
-          new NoneNewer(start, start.compareTo(end) < 0 ? end : KeyInterval.BEHIND_ALL_KEYS, sequence));
+          new NoneNewer(
+              start, start.compareTo(end) < 0 ? end : KeyInterval.BEHIND_ALL_KEYS, sequence));
     }
     return conditions;
   }

@@ -72,7 +72,8 @@ class ReshapedCommitTest {
       while (shards.size() != wantedShards) {
         reshape();
       }
-      commit(new TransactionAttempt(1, round, 0), new SessionStamp(new UUID(1, round), 1, 1), batch());
+      commit(
+          new TransactionAttempt(1, round, 0), new SessionStamp(new UUID(1, round), 1, 1), batch());
 
       Map<Slice, Slice> values = new TreeMap<>();
       shards
@@ -154,7 +155,8 @@ class ReshapedCommitTest {
       List<Update> updates,
       List<Integer> places) {}
 
-  private void prepare(TransactionAttempt attempt, SessionStamp session, Command batch, Slice home) {
+  private void prepare(
+      TransactionAttempt attempt, SessionStamp session, Command batch, Slice home) {
     List<Part> parts =
         shards.keySet().stream()
             .map(first -> part(batch, first))
@@ -210,7 +212,8 @@ class ReshapedCommitTest {
   }
 
   private static KeyInterval interval(Access.Keys keys) {
-    return new KeyInterval(keys.first(), keys.end() == null ? KeyInterval.next(keys.first()) : keys.end());
+    return new KeyInterval(
+        keys.first(), keys.end() == null ? KeyInterval.next(keys.first()) : keys.end());
   }
 
   /** Against ranges and keys, for writers in the log and for readers beside it. */

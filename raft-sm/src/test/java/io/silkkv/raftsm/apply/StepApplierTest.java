@@ -136,7 +136,8 @@ class StepApplierTest {
 
     assertThat(later.apply(prepare(FIRST, 0, put("b", "1")))).isEqualTo(new Refused(10));
     assertThat(later.apply(prepare(SECOND, 0, put("b", "1")))).isEqualTo(YES);
-    assertThat(later.apply(prepare(new TransactionAttempt(2, 1, 0), 0, put("c", "1")))).isEqualTo(YES);
+    assertThat(later.apply(prepare(new TransactionAttempt(2, 1, 0), 0, put("c", "1"))))
+        .isEqualTo(YES);
   }
 
   @Test
@@ -147,7 +148,8 @@ class StepApplierTest {
 
     assertThat(shard.state.encode().length).isLessThan(3000);
     assertThat(
-            new Shard(shard.state.encode()).apply(prepare(new TransactionAttempt(1, 1, 0), 0, put("b", "1"))))
+            new Shard(shard.state.encode())
+                .apply(prepare(new TransactionAttempt(1, 1, 0), 0, put("b", "1"))))
         .isInstanceOf(Refused.class);
   }
 
@@ -180,7 +182,9 @@ class StepApplierTest {
 
     assertThat(shard.apply(record)).isEqualTo(LOCKED);
     assertThat(shard.applyAll(step(new Abort(FIRST, key("b"), null)), record)).endsWith(failure);
-    assertThat(shard.apply(prepare(new TransactionAttempt(2, 1, 0), 0, CALL, List.of(), put("b", "1"))))
+    assertThat(
+            shard.apply(
+                prepare(new TransactionAttempt(2, 1, 0), 0, CALL, List.of(), put("b", "1"))))
         .isEqualTo(new Repeated(failure));
     assertThat(committing.applyAll(commit(FIRST, "b"), record)).endsWith(new Applied(0));
   }
@@ -320,7 +324,9 @@ class StepApplierTest {
     }
 
     assertThat(shard.apply(prepare(FIRST, 0, put("b", "1")))).isEqualTo(new TooManyIntents());
-    assertThat(shard.applyAll(commit(new TransactionAttempt(2, 1, 0), "b"), prepare(FIRST, 0, put("b", "1"))))
+    assertThat(
+            shard.applyAll(
+                commit(new TransactionAttempt(2, 1, 0), "b"), prepare(FIRST, 0, put("b", "1"))))
         .endsWith(YES);
   }
 
@@ -418,7 +424,9 @@ class StepApplierTest {
     List<CommandResult> votes = new ArrayList<>();
     for (int i = 1; i <= 5; i++) {
       shard.apply(write(put("c" + i, "x".repeat(2 << 20))));
-      votes.add(shard.apply(budgeted(new TransactionAttempt(2, i, 0), new Update.Touch(key("c" + i), 9))));
+      votes.add(
+          shard.apply(
+              budgeted(new TransactionAttempt(2, i, 0), new Update.Touch(key("c" + i), 9))));
     }
     assertThat(votes).containsExactly(YES, YES, YES, YES, new TooManyIntents());
   }
@@ -527,7 +535,8 @@ class StepApplierTest {
     return write(updates).as(new Prepare(attempt, SPANS, 0, 0, List.of(), Prepare.Mode.BUDGETED));
   }
 
-  private static Command deciding(TransactionAttempt attempt, @Nullable SessionStamp session, long delta) {
+  private static Command deciding(
+      TransactionAttempt attempt, @Nullable SessionStamp session, long delta) {
     return Command.updating(session, List.of(), List.of(new Update.Increment(key("b"), delta, 0)))
         .as(new Prepare(attempt, SPANS, 0, 1, List.of(), Prepare.Mode.DECIDING));
   }

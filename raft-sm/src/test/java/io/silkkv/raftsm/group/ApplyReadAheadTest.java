@@ -233,7 +233,8 @@ class ApplyReadAheadTest {
       this(log, readers, 16 << 20);
     }
 
-    Replica(List<LogEntry> log, ApplyReadAhead.Readers readers, long cacheBytes) throws IOException {
+    Replica(List<LogEntry> log, ApplyReadAhead.Readers readers, long cacheBytes)
+        throws IOException {
       super(new MemFileSystem());
       this.cacheBytes = cacheBytes;
       this.log = log;

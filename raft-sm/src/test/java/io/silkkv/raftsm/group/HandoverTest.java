@@ -59,7 +59,8 @@ class HandoverTest {
         .until(
             () -> {
               node.settle();
-              return node.group(2).snapshots().durable().index() == node.group(2).shardSet().index();
+              return node.group(2).snapshots().durable().index()
+                  == node.group(2).shardSet().index();
             });
   }
 }

@@ -145,7 +145,8 @@ class SalvageTest {
             put("a"),
             new LogEntry.Ingestion(0, 0, 2, TestTable.of(0, "v", "b").ingest(), true),
             put("x"),
-            change(new ShardSetChange.SplitShard(2, new Split(3, Slice.utf8("m"), Slice.utf8("z"))))));
+            change(
+                new ShardSetChange.SplitShard(2, new Split(3, Slice.utf8("m"), Slice.utf8("z"))))));
 
     assertThat(survey().getCopiesList())
         .extracting(ShardCopy::getMissingTable)
@@ -199,7 +200,8 @@ class SalvageTest {
     assertThat(found.getCopiesList()).extracting(ShardCopy::getShardId).containsExactly(2L);
     assertThat(found.getWarningsList()).anyMatch(line -> line.startsWith("shard 5 is left out"));
 
-    log.add(change(new ShardSetChange.SplitShard(2, new Split(5, Slice.utf8("m"), Slice.utf8("z")))));
+    log.add(
+        change(new ShardSetChange.SplitShard(2, new Split(5, Slice.utf8("m"), Slice.utf8("z")))));
     write(2, log);
     assertThat(survey().getCopiesList()).extracting(ShardCopy::getSequence).containsExactly(4L, 4L);
   }

@@ -101,7 +101,8 @@ class ReplicaStoreTest {
 
     store.steps().resume();
 
-    assertThat(store.steps().apply(entry(2), new ShardStep(0, 3, 1))).containsExactly(new Applied(2));
+    assertThat(store.steps().apply(entry(2), new ShardStep(0, 3, 1)))
+        .containsExactly(new Applied(2));
   }
 
   @Test
@@ -144,8 +145,10 @@ class ReplicaStoreTest {
 
     assertThat(store.steps().apply(entry(2), new ShardStep(-1, 3, 0))).isNull();
     assertThat(store.steps().apply(entry(3), new ShardStep(5, 3, 9))).isNull();
-    assertThat(store.steps().apply(entry(2), new ShardStep(0, 3, 5))).containsExactly(new Applied(2));
-    assertThat(store.steps().apply(entry(3), new ShardStep(5, 3, 9))).containsExactly(new Applied(3));
+    assertThat(store.steps().apply(entry(2), new ShardStep(0, 3, 5)))
+        .containsExactly(new Applied(2));
+    assertThat(store.steps().apply(entry(3), new ShardStep(5, 3, 9)))
+        .containsExactly(new Applied(3));
   }
 
   @Test

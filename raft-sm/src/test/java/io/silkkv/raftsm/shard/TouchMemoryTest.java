@@ -43,7 +43,8 @@ class TouchMemoryTest {
   @Test
   void touchedValuesCountForTheVoteButTakeNoHeap() {
     try (ReplicaStore store = open(1, ample)) {
-      assertThat(touch(store, 5)).containsExactly(YES, YES, YES, YES, new CommandResult.TooManyIntents());
+      assertThat(touch(store, 5))
+          .containsExactly(YES, YES, YES, YES, new CommandResult.TooManyIntents());
       assertThat(ample.intents().usedBytes()).isBetween(1L, 4000L);
 
       assertThat(apply(store, commit(3))).isInstanceOf(CommandResult.Ended.class);

@@ -59,7 +59,9 @@ public record ClusterIdentity(UUID clusterId, @Nullable UUID incarnationId) {
           + clusterId
           + "; check the address and the cluster id";
     }
-    if (incarnationId == null || found.incarnationId == null || incarnationId.equals(found.incarnationId)) {
+    if (incarnationId == null
+        || found.incarnationId == null
+        || incarnationId.equals(found.incarnationId)) {
       return null;
     }
     return start + found + ", not to " + this + "; both have the same cluster.id";

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tracks for how long conditions have held, and so builds the next {@link PlannerState}. A condition that
- * a round does not name is over. Not thread-safe.
+ * Tracks for how long conditions have held, and so builds the next {@link PlannerState}. A
+ * condition that a round does not name is over. Not thread-safe.
  */
 final class ConditionTracker {
   private final PlannerState before;
@@ -19,7 +19,8 @@ final class ConditionTracker {
   private final Map<Long, String> leaders = new HashMap<>();
   private final Map<Long, String> askedToYield = new HashMap<>();
 
-  ConditionTracker(PlannerState before, ShardMap map, PlacementStatistics statistics, Duration rest) {
+  ConditionTracker(
+      PlannerState before, ShardMap map, PlacementStatistics statistics, Duration rest) {
     this.before = before;
     this.now = statistics.nanoTime();
     movedAt = new HashMap<>(before.movedAt);

@@ -149,7 +149,8 @@ final class LeaderRules {
   private void take(Move move, String reason) {
     round.conditions.askToYield(group(move), move.fromNode());
     round.take(
-        new Step.TransferLeadership(group(move), move.shardId(), move.fromNode(), move.toNode(), reason),
+        new Step.TransferLeadership(
+            group(move), move.shardId(), move.fromNode(), move.toNode(), reason),
         round.map());
   }
 }

@@ -36,7 +36,10 @@ public final class Placement {
    * @param memory from the plan of the last round, or {@link PlannerState#NONE}
    */
   public static Plan plan(
-      ShardMap map, PlacementStatistics statistics, PlacementSettings settings, PlannerState memory) {
+      ShardMap map,
+      PlacementStatistics statistics,
+      PlacementSettings settings,
+      PlannerState memory) {
     List<Step> steps = new ArrayList<>();
     PlanningRound round =
         new PlanningRound(zoned(map, statistics, steps), steps, statistics, settings, memory);

@@ -14,7 +14,8 @@ import java.time.Duration;
  *     split, and the target of a move is silent before that is withdrawn
  * @param rest a shard's cooldown after a move
  * @param mergeAfter how long neighbours are small and cold before they are merged
- * @param leaderStableTime how long leaders have stayed where they are before one is moved for balance
+ * @param leaderStableTime how long leaders have stayed where they are before one is moved for
+ *     balance
  * @param groups the wanted number of data groups; 0 to follow the hardware
  * @param maxShards what the map can hold; {@link ShardMap#MAX_SHARDS} for one that is stored
  */

@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The outcome of one round of planning.
  *
- * @param next the map with all steps but {@link Step.TransferLeadership} applied. It may only replace the map
- *     that was planned on, by compare-and-set
+ * @param next the map with all steps but {@link Step.TransferLeadership} applied. It may only
+ *     replace the map that was planned on, by compare-and-set
  * @param steps the most urgent first
  * @param notes the first {@link #MAX_NOTES}
  * @param alarms what needs a person

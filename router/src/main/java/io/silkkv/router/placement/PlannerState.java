@@ -9,7 +9,8 @@ import java.util.Map;
  */
 public final class PlannerState {
   /** The state before the first round. */
-  public static final PlannerState NONE = new PlannerState(Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+  public static final PlannerState NONE =
+      new PlannerState(Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
 
   /** When each condition began to hold without a break. */
   final Map<Condition, Long> since;

@@ -99,7 +99,8 @@ public sealed interface Step {
    * The leadership of a group, named by one of its shards, moves. The caller asks the leader for
    * it.
    */
-  record TransferLeadership(long group, long shardId, String from, String to, String reason) implements Step {
+  record TransferLeadership(long group, long shardId, String from, String to, String reason)
+      implements Step {
     @Override
     public String action() {
       return "move the leadership of group " + group + " from " + from + " to " + to;

@@ -27,7 +27,11 @@ final class TargetNodes {
   private final ProjectedLayout layout;
   private final Map<String, Duration> silences = new TreeMap<>();
 
-  TargetNodes(ShardMap map, PlacementStatistics statistics, ProjectedLayout layout, ConditionTracker watch) {
+  TargetNodes(
+      ShardMap map,
+      PlacementStatistics statistics,
+      ProjectedLayout layout,
+      ConditionTracker watch) {
     this.map = map;
     this.statistics = statistics;
     this.layout = layout;

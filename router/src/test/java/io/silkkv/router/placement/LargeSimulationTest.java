@@ -74,7 +74,10 @@ class LargeSimulationTest {
     checkAndReport(cluster, follower);
   }
 
-  /** The run behind docs/operate/sizing.md: 10 TB in a full shard map, while nodes join, die and drain. */
+  /**
+   * The run behind docs/operate/sizing.md: 10 TB in a full shard map, while nodes join, die and
+   * drain.
+   */
   @Test
   void aHundredNodesWithAllShardsThatAMapHolds() {
     SimulatedCluster cluster =

@@ -416,7 +416,8 @@ class PlacementTest {
       cluster.round();
       if (cluster.map.groups().stream().anyMatch(group -> !group.learners().isEmpty())) {
         assertThat(cluster.plan.steps())
-            .noneMatch(step -> step instanceof Step.TransferLeadership lead && lead.to().equals("n4"));
+            .noneMatch(
+                step -> step instanceof Step.TransferLeadership lead && lead.to().equals("n4"));
       }
     }
     assertThat(cluster.leaders).containsValue("n4");

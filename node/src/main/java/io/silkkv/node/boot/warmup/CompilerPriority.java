@@ -23,9 +23,7 @@ public final class CompilerPriority {
 
   private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
 
-  /**
-   * The compilers starve below this part of a CPU, and the machine has time to spare above it.
-   */
+  /** The compilers starve below this part of a CPU, and the machine has time to spare above it. */
   private static final int ONE_IN = 10;
 
   private final Compilers compilers;
@@ -80,7 +78,8 @@ public final class CompilerPriority {
       boolean hasIdleTime = clock() - clockThen >= (now - since) / ONE_IN;
       if (yielding ? !hasIdleTime : hasIdleTime && now - changedAt >= MIN_TERM.toNanos()) {
         LOG.info(
-            "the JIT compilers {}", hasIdleTime ? "yield to calls again" : "starve, and stop yielding");
+            "the JIT compilers {}",
+            hasIdleTime ? "yield to calls again" : "starve, and stop yielding");
         setYielding(hasIdleTime);
       }
       observeAnew();

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Silences the whole process's log until it is closed. Ratis' timers outlive the warm-up cluster, so lines that name its nodes are dropped for a while longer. Thread-safe.
+ * Silences the whole process's log until it is closed. Ratis' timers outlive the warm-up cluster,
+ * so lines that name its nodes are dropped for a while longer. Thread-safe.
  */
 final class QuietLog extends TurboFilter implements AutoCloseable {
   static final Duration ECHO = Duration.ofMinutes(1);

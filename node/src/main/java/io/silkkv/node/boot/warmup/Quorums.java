@@ -31,7 +31,8 @@ public final class Quorums implements BooleanSupplier {
   private long askedAt;
 
   /**
-   * @param urgent whether clients wait even if no other node answers, as after an outage. Otherwise all nodes warm up until the first is up
+   * @param urgent whether clients wait even if no other node answers, as after an outage. Otherwise
+   *     all nodes warm up until the first is up
    */
   public Quorums(String nodeId, ShardMap map, boolean urgent, Peers peers, LongSupplier nanoTime) {
     this.nodeId = nodeId;

@@ -21,7 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs puts, gets, flushes and elections on a throw-away cluster, so that the JIT compiles them. The node's own ports are still closed, so no client and no leadership reaches it while it is cold. A failure costs speed only.
+ * Runs puts, gets, flushes and elections on a throw-away cluster, so that the JIT compiles them.
+ * The node's own ports are still closed, so no client and no leadership reaches it while it is
+ * cold. A failure costs speed only.
  */
 public final class WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -29,9 +31,7 @@ public final class WarmUp {
   /** In the data directory. */
   private static final String DIRECTORY = "warm-up";
 
-  /**
-   * Many times what the warm-up writes.
-   */
+  /** Many times what the warm-up writes. */
   private static final long FREE_BYTES = 1L << 30;
 
   private final Path scratch;
@@ -43,9 +43,7 @@ public final class WarmUp {
     Started start(NodeConfig config, FaultHandler faults);
   }
 
-  /**
-   * A node of the warm-up cluster.
-   */
+  /** A node of the warm-up cluster. */
   public record Started(CompletableFuture<Void> ready, Supplier<ShardMap> map, Runnable close) {}
 
   public WarmUp(Path dataDirectory, LongSupplier nanoTime) {
@@ -89,13 +87,13 @@ public final class WarmUp {
     QuietLog quiet = QuietLog.begin(nanoTime);
     try (quiet;
         WarmUpCluster cluster = new WarmUpCluster(PrivateDirectories.createNew(scratch))) {
-      return cluster.start(starter, over) ? WarmUpLoad.run(cluster, over) : WarmUpLoad.Progress.NONE;
+      return cluster.start(starter, over)
+          ? WarmUpLoad.run(cluster, over)
+          : WarmUpLoad.Progress.NONE;
     }
   }
 
-  /**
-   * Removes the files of a warm-up, also of one that was killed.
-   */
+  /** Removes the files of a warm-up, also of one that was killed. */
   public void clear() throws IOException {
     if (Files.exists(scratch, LinkOption.NOFOLLOW_LINKS)) {
       try (Stream<Path> all = Files.walk(scratch)) {

@@ -26,7 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The throw-away cluster of the warm-up: two small nodes on loopback, with ports that the system picks. For one thread.
+ * The throw-away cluster of the warm-up: two small nodes on loopback, with ports that the system
+ * picks. For one thread.
  */
 final class WarmUpCluster implements AutoCloseable {
   /** How the nodes' names begin. */
@@ -39,9 +40,7 @@ final class WarmUpCluster implements AutoCloseable {
   private static final long POLL_MILLIS = 20;
   private static final Capacity CAPACITY = new Capacity(128L << 20, 192L << 20, 2, 4096);
 
-  /**
-   * Memtables so small that the warm-up flushes and compacts.
-   */
+  /** Memtables so small that the warm-up flushes and compacts. */
   private static final List<String> SETTINGS =
       List.of(
           "engine.memtable-bytes=1MiB",

@@ -28,7 +28,8 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The load of the warm-up: calls as the SDK sends them: alone and packed, small and large. For one thread.
+ * The load of the warm-up: calls as the SDK sends them: alone and packed, small and large. For one
+ * thread.
  */
 final class WarmUpLoad implements AutoCloseable {
   /** Each entry runs on two replicas, so this takes hot code past the JIT's thresholds. */

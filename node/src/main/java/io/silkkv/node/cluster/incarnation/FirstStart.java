@@ -24,9 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives an empty data directory its identity, before the node starts. There is one rule: if a listed node has a cluster, this node joins it as a new Raft peer; if every listed node is empty and has the same list, they found one; otherwise it waits.
+ * Gives an empty data directory its identity, before the node starts. There is one rule: if a
+ * listed node has a cluster, this node joins it as a new Raft peer; if every listed node is empty
+ * and has the same list, they found one; otherwise it waits.
  *
- * <p>The incarnation id is a hash of all founders' tickets, so nobody has to choose it. A node takes it once every founder has durably proposed it. Hence no founder of a cluster that exists can ever propose another, and a second cluster needs the loss of all their disks. A directory that replaces a founder's has a new ticket, so it is never taken for that founder, whose votes it lacks.
+ * <p>The incarnation id is a hash of all founders' tickets, so nobody has to choose it. A node
+ * takes it once every founder has durably proposed it. Hence no founder of a cluster that exists
+ * can ever propose another, and a second cluster needs the loss of all their disks. A directory
+ * that replaces a founder's has a new ticket, so it is never taken for that founder, whose votes it
+ * lacks.
  *
  * <p>Its state changes on one serial executor; all else is thread-safe.
  */
@@ -302,7 +308,8 @@ public final class FirstStart {
         identity.clusterId(),
         identity.peerId());
     // The other founders need not wait until this one has started, and answers again.
-    var unused = all(introduceToAll().values()).thenRun(() -> settled.complete(identity.clusterId()));
+    var unused =
+        all(introduceToAll().values()).thenRun(() -> settled.complete(identity.clusterId()));
   }
 
   private void store(IncarnationFile next) throws IOException {

@@ -31,7 +31,8 @@ record IncarnationSurvey(List<Answer> answers) {
   static CompletableFuture<IncarnationSurvey> take(PeerClient peers, List<NodeInfo> nodes) {
     var asked = nodes.stream().map(node -> ask(peers, node)).toList();
     return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-        .thenApply(all -> new IncarnationSurvey(asked.stream().map(CompletableFuture::join).toList()));
+        .thenApply(
+            all -> new IncarnationSurvey(asked.stream().map(CompletableFuture::join).toList()));
   }
 
   private static CompletableFuture<Answer> ask(PeerClient peers, NodeInfo node) {
@@ -42,9 +43,7 @@ record IncarnationSurvey(List<Answer> answers) {
             (id, status) -> new Answer(node.nodeId(), id.orElse(null), status.orElse(null)));
   }
 
-  /**
-   * The node ids of each incarnation that has at least as many nodes as any other.
-   */
+  /** The node ids of each incarnation that has at least as many nodes as any other. */
   Map<UUID, Set<String>> largestIncarnations() {
     Map<UUID, Set<String>> incarnations = new TreeMap<>();
     for (Answer answer : answers) {
@@ -53,7 +52,8 @@ record IncarnationSurvey(List<Answer> answers) {
         incarnations.computeIfAbsent(id, key -> new TreeSet<>()).add(answer.nodeId());
       }
     }
-    int most = incarnations.values().stream().map(Set::size).max(Comparator.naturalOrder()).orElse(0);
+    int most =
+        incarnations.values().stream().map(Set::size).max(Comparator.naturalOrder()).orElse(0);
     incarnations.values().removeIf(nodes -> nodes.size() < most);
     return incarnations;
   }

@@ -25,7 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a running node its incarnation id, which tells its cluster from any other that was founded from the same settings. Until then the node opens no Raft group and reads nothing from the meta shard. It has the id from its {@link FirstStart}, or else takes that of the nodes that have a shard map.
+ * Gives a running node its incarnation id, which tells its cluster from any other that was founded
+ * from the same settings. Until then the node opens no Raft group and reads nothing from the meta
+ * shard. It has the id from its {@link FirstStart}, or else takes that of the nodes that have a
+ * shard map.
  *
  * <p>Its rounds do not overlap; all else is thread-safe.
  */
@@ -54,9 +57,7 @@ public final class OwnIncarnation {
   private volatile String awaited = NO_MAP;
   private volatile boolean open;
 
-  /**
-   * Takes the incarnation id from the disk, or else asks the other nodes once. Waits for them.
-   */
+  /** Takes the incarnation id from the disk, or else asks the other nodes once. Waits for them. */
   public OwnIncarnation(
       DataDirectory directory, ShardMapHolder maps, PeerClient peers, ControlLoop loop)
       throws IOException {
@@ -108,7 +109,8 @@ public final class OwnIncarnation {
   /**
    * Opens the node's first groups: now if it can, and else once it has its incarnation id.
    *
-   * @param groups takes those in which this node may have acknowledged writes, whatever its disk shows
+   * @param groups takes those in which this node may have acknowledged writes, whatever its disk
+   *     shows
    */
   public void open(Consumer<Set<Long>> groups) {
     // Where an older release has left logs without an id, only those may be able to tell it.
@@ -215,9 +217,7 @@ public final class OwnIncarnation {
     return open;
   }
 
-  /**
-   * Why the node has no incarnation id, or cannot open its groups; empty once they are open.
-   */
+  /** Why the node has no incarnation id, or cannot open its groups; empty once they are open. */
   public String problem() {
     return open && maps.incarnationId() != null ? "" : awaited;
   }

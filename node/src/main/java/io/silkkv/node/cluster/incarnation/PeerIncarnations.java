@@ -22,7 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which other nodes Raft may talk to: those that have this node's incarnation id, and a release that names it. A node is asked until it has shown both, and again once it refuses a call for its id. Thread-safe.
+ * Which other nodes Raft may talk to: those that have this node's incarnation id, and a release
+ * that names it. A node is asked until it has shown both, and again once it refuses a call for its
+ * id. Thread-safe.
  */
 public final class PeerIncarnations implements IncarnationCheck {
   static final String RUNBOOK = "See docs/operate/runbooks.md#a-cluster-was-founded-twice";
@@ -50,9 +52,7 @@ public final class PeerIncarnations implements IncarnationCheck {
     return maps.incarnationId();
   }
 
-  /**
-   * Whether a peer has last been seen with this node's incarnation id, and is not too old.
-   */
+  /** Whether a peer has last been seen with this node's incarnation id, and is not too old. */
   public boolean accepts(String peerId) {
     return seen.containsKey(peerId) && !excludes(peerId);
   }
@@ -63,9 +63,7 @@ public final class PeerIncarnations implements IncarnationCheck {
     return (theirs != null && !theirs.equals(own())) || tooOld.containsKey(peerId);
   }
 
-  /**
-   * Asks a node, and completes with whether it has answered with another incarnation id.
-   */
+  /** Asks a node, and completes with whether it has answered with another incarnation id. */
   public CompletableFuture<Boolean> ask(NodeInfo node) {
     return peers
         .incarnationId(node.nodeId())
@@ -150,7 +148,8 @@ public final class PeerIncarnations implements IncarnationCheck {
   }
 
   /**
-   * Why this node stops; empty while its meta group can have a majority without the given nodes. Which side has the data that is wanted, only the operator knows.
+   * Why this node stops; empty while its meta group can have a majority without the given nodes.
+   * Which side has the data that is wanted, only the operator knows.
    *
    * @param foreign the ids of the nodes that have just answered with another incarnation id
    */

@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers the leaderships that this node should not have: all while it is slow, and otherwise those of groups with a replica that it cannot reach. It needs neither the coordinator, which may be this node or out of reach, nor a change of the map. Steps must not overlap.
+ * Transfers the leaderships that this node should not have: all while it is slow, and otherwise
+ * those of groups with a replica that it cannot reach. It needs neither the coordinator, which may
+ * be this node or out of reach, nor a change of the map. Steps must not overlap.
  */
 public final class LeaderEviction {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderEviction.class);
@@ -51,9 +53,7 @@ public final class LeaderEviction {
     this.nanoTime = nanoTime;
   }
 
-  /**
-   * Whether a node with this verdict may have leaderships to transfer.
-   */
+  /** Whether a node with this verdict may have leaderships to transfer. */
   public static boolean isDue(HealthStatus health) {
     return Verdicts.isUnfit(health) || health.getCutOffFromCount() > 0;
   }
@@ -84,12 +84,15 @@ public final class LeaderEviction {
 
   private CompletableFuture<Long> attempt(LocalGroup group, List<ReplicaRef> members) {
     return successors
-        .handOver(group, (node, rank) -> rank != LeaderRank.UNFIT && suits(node.getHealth(), members))
+        .handOver(
+            group, (node, rank) -> rank != LeaderRank.UNFIT && suits(node.getHealth(), members))
         .handle(
             (done, failure) -> {
               if (failure != null) {
                 LOG.info(
-                    "cannot transfer the leadership of group {}: {}", group.number(), failure.toString());
+                    "cannot transfer the leadership of group {}: {}",
+                    group.number(),
+                    failure.toString());
               }
               return nanoTime.getAsLong();
             });

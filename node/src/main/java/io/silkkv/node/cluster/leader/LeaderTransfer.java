@@ -22,7 +22,8 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Transfers the leadership of a group: it orders the candidates by {@link LeaderRank}, and lets the group {@linkplain LocalGroup#handOver try them in turn}. Thread-safe; never waits.
+ * Transfers the leadership of a group: it orders the candidates by {@link LeaderRank}, and lets the
+ * group {@linkplain LocalGroup#handOver try them in turn}. Thread-safe; never waits.
  */
 public record LeaderTransfer(ShardMapHolder maps, StatusSource peers, ControlLoop loop) {
 
@@ -49,10 +50,9 @@ public record LeaderTransfer(ShardMapHolder maps, StatusSource peers, ControlLoo
     return handOver(group, answering(group, peerId::equals, POLLS));
   }
 
-  /**
-   * To the best eligible voter that takes the leadership. False if none is eligible.
-   */
-  public CompletableFuture<Boolean> handOver(LocalGroup group, BiPredicate<NodeStatus, LeaderRank> eligible) {
+  /** To the best eligible voter that takes the leadership. False if none is eligible. */
+  public CompletableFuture<Boolean> handOver(
+      LocalGroup group, BiPredicate<NodeStatus, LeaderRank> eligible) {
     return handOver(
         group,
         answering(group, any -> true, POLLS)

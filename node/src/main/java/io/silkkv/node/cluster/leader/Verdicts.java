@@ -26,9 +26,7 @@ public final class Verdicts {
     return health.getOutlier() || !health.getSlow().isEmpty();
   }
 
-  /**
-   * How well a node would lead, by its own report.
-   */
+  /** How well a node would lead, by its own report. */
   public static LeaderRank rank(NodeStatus node) {
     if (!node.getReady() || node.getDisk().getSlow() || isUnfit(node.getHealth())) {
       return LeaderRank.UNFIT;

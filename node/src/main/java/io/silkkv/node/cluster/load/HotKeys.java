@@ -8,9 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The keys that get the most calls at this node, and those that writers fight for. Thread-safe. */
 public final class HotKeys {
-  /**
-   * The hottest keys of a period of time, the very hottest first.
-   */
+  /** The hottest keys of a period of time, the very hottest first. */
   public record Hottest(List<HotKey> busiest, List<HotKey> contended) {}
 
   private final KeyCounts calls = new KeyCounts();

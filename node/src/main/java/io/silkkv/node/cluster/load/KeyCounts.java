@@ -9,7 +9,8 @@ import org.apache.datasketches.frequencies.ErrorType;
 import org.apache.datasketches.frequencies.ItemsSketch;
 
 /**
- * Finds the most frequent keys of a stream, in under 100 KiB. It samples fewer keys the more there are, so its cost does not grow with the load. Thread-safe; the lock is a leaf.
+ * Finds the most frequent keys of a stream, in under 100 KiB. It samples fewer keys the more there
+ * are, so its cost does not grow with the load. Thread-safe; the lock is a leaf.
  */
 final class KeyCounts {
   /** The sketch finds every key with more than about 1.5% of the stream. */

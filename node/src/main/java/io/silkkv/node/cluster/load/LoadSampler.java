@@ -63,7 +63,8 @@ public final class LoadSampler {
   }
 
   /**
-   * The statistics of the data shards that are here. While a survey runs, other callers get the result of the previous one, so that a busy disk holds up only one thread.
+   * The statistics of the data shards that are here. While a survey runs, other callers get the
+   * result of the previous one, so that a busy disk holds up only one thread.
    */
   public List<ReplicaFigures> survey(ShardMap map, GetFiguresRequest request) {
     if (surveying.tryLock()) {

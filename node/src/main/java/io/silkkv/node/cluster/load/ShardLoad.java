@@ -36,9 +36,7 @@ final class ShardLoad {
   private final AtomicLong sampled = new AtomicLong();
   private final AtomicReferenceArray<@Nullable Span> ring = new AtomicReferenceArray<>(SAMPLES);
 
-  /**
-   * Every so many calls a key is kept; 0 for none. Written by the thread that polls.
-   */
+  /** Every so many calls a key is kept; 0 for none. Written by the thread that polls. */
   private volatile long stride;
 
   // Below: used by the thread that polls.
@@ -77,7 +75,8 @@ final class ShardLoad {
   }
 
   /**
-   * Moves the rates towards those since the last poll. After a window they have gone 95 % of the way.
+   * Moves the rates towards those since the last poll. After a window they have gone 95 % of the
+   * way.
    *
    * @param busy calls per second from which keys are sampled
    */

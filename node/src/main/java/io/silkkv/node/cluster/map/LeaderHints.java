@@ -11,7 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node leads the group of a shard, as far as this node knows. A local member knows best; for groups without one, what other nodes said in their errors is kept, and without any hint the first replica is asked: it forwards or names the leader. A wrong hint costs one hop. Thread-safe.
+ * Which node leads the group of a shard, as far as this node knows. A local member knows best; for
+ * groups without one, what other nodes said in their errors is kept, and without any hint the first
+ * replica is asked: it forwards or names the leader. A wrong hint costs one hop. Thread-safe.
  */
 public final class LeaderHints {
   private final String nodeId;

@@ -45,7 +45,8 @@ public final class MapBootstrap {
   private final LongSupplier nanoTime;
   private final MetaFollower follower;
 
-  private volatile InitialState initialState = new InitialState(io.silkkv.router.Policy.DEFAULT, Map.of());
+  private volatile InitialState initialState =
+      new InitialState(io.silkkv.router.Policy.DEFAULT, Map.of());
 
   // Below: confined to the control loop's thread.
   private long lastWarningNanos;
@@ -157,9 +158,7 @@ public final class MapBootstrap {
         .thenRun(this::refreshSoon);
   }
 
-  /**
-   * Waiting for the meta shard is usual at the start and worth a warning only when it lasts.
-   */
+  /** Waiting for the meta shard is usual at the start and worth a warning only when it lasts. */
   private void complain(String what) {
     long now = nanoTime.getAsLong();
     if (now - lastWarningNanos >= WARN_AFTER_NANOS) {

@@ -76,7 +76,8 @@ public final class ShardMapHolder {
   }
 
   /**
-   * The {@linkplain ShardMap#incarnationId incarnation id} of all maps that this node takes. It is null until the node has one, and then never changes.
+   * The {@linkplain ShardMap#incarnationId incarnation id} of all maps that this node takes. It is
+   * null until the node has one, and then never changes.
    */
   public @Nullable UUID incarnationId() {
     return incarnationId;
@@ -91,7 +92,10 @@ public final class ShardMapHolder {
     synchronized (lock) {
       if (incarnationId != null && !id.equals(incarnationId)) {
         throw new IllegalArgumentException(
-            "the map is of incarnation " + id + " but this node is of incarnation " + incarnationId);
+            "the map is of incarnation "
+                + id
+                + " but this node is of incarnation "
+                + incarnationId);
       }
       incarnationId = id;
     }
@@ -134,7 +138,8 @@ public final class ShardMapHolder {
    * Takes a map that was read from the meta shard.
    *
    * @return whether anything changed; an older map than the current confirmed one changes nothing
-   * @throws IllegalArgumentException when it is the map of another cluster or incarnation, or from the other side of a recovery
+   * @throws IllegalArgumentException when it is the map of another cluster or incarnation, or from
+   *     the other side of a recovery
    */
   public boolean update(ShardMap read) {
     synchronized (lock) {

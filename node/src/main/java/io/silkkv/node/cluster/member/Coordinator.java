@@ -24,7 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The placement coordinator. It works only at the node that leads the meta shard. It notes what has ended, and carries out what the {@link Placer} plans. Rounds of one kind do not overlap; {@link #tick} and {@link #quickTick} may be called from any thread.
+ * The placement coordinator. It works only at the node that leads the meta shard. It notes what has
+ * ended, and carries out what the {@link Placer} plans. Rounds of one kind do not overlap; {@link
+ * #tick} and {@link #quickTick} may be called from any thread.
  */
 public final class Coordinator {
   private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
@@ -156,7 +158,8 @@ public final class Coordinator {
     NodeInfo leader = map.findNode(meta.getLeaderNodeId());
     String self = leader != null && writer.hereAs(leader.peerId()) ? leader.nodeId() : "";
     Plan plan =
-        placer.plan(OperationProgress.noted(map, snapshot), snapshot.seen(map, self, meta.getTerm()));
+        placer.plan(
+            OperationProgress.noted(map, snapshot), snapshot.seen(map, self, meta.getTerm()));
     return write(map, plan.next())
         .thenCompose(
             inForce -> {

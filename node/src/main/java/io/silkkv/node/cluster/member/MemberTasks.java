@@ -13,7 +13,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Schedules the reconcilers of nodes and replicas: twice a second, and at once when the shard map, a shard set or a leader changed. Thread-safe.
+ * Schedules the reconcilers of nodes and replicas: twice a second, and at once when the shard map,
+ * a shard set or a leader changed. Thread-safe.
  */
 public final class MemberTasks implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(500);
@@ -21,9 +22,7 @@ public final class MemberTasks implements AutoCloseable {
   /** Disks fill fast. */
   private static final Duration SPACE_PERIOD = Duration.ofMillis(100);
 
-  /**
-   * Between polls of an operation that somebody waits for.
-   */
+  /** Between polls of an operation that somebody waits for. */
   private static final Duration QUICK_PERIOD = Duration.ofMillis(20);
 
   private static final Duration LAST_STEP = Duration.ofSeconds(5);
@@ -112,9 +111,7 @@ public final class MemberTasks implements AutoCloseable {
     }
   }
 
-  /**
-   * The shard map, a shard set or a leader has changed. Returns at once.
-   */
+  /** The shard map, a shard set or a leader has changed. Returns at once. */
   public void wake() {
     followers.forEach(Reconciler::wake);
   }
@@ -124,9 +121,7 @@ public final class MemberTasks implements AutoCloseable {
     new PeriodicTask("adopting released shards", shardSets::adoptReleased).run();
   }
 
-  /**
-   * A disk of this node has become full, or has free space again. Returns at once.
-   */
+  /** A disk of this node has become full, or has free space again. Returns at once. */
   public void wakeSpace() {
     space.wake();
   }

@@ -32,7 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the shard sets of the groups that this node leads follow the shard map: founds groups, splits and merges shards, and takes the three steps of a handover. Each step follows from the map and this node's replicas alone. An old map does no harm: a shard set refuses repeats, and changes from an older map than its last. Confined to its thread, but for the ends of what it begins.
+ * Makes the shard sets of the groups that this node leads follow the shard map: founds groups,
+ * splits and merges shards, and takes the three steps of a handover. Each step follows from the map
+ * and this node's replicas alone. An old map does no harm: a shard set refuses repeats, and changes
+ * from an older map than its last. Confined to its thread, but for the ends of what it begins.
  */
 public final class ShardSetChanger {
   private static final Logger LOG = LoggerFactory.getLogger(ShardSetChanger.class);
@@ -72,7 +75,8 @@ public final class ShardSetChanger {
   }
 
   /**
-   * Begins what is due; never waits. Call it every second or so, and at once when the map, a shard set or a leader changes: a released shard serves nothing until it is adopted.
+   * Begins what is due; never waits. Call it every second or so, and at once when the map, a shard
+   * set or a leader changes: a released shard serves nothing until it is adopted.
    */
   public void tick() {
     if (!maps.usable()) {

@@ -140,7 +140,8 @@ public final class StatusSnapshot {
   }
 
   /**
-   * Whether a group has its shards, and all its replicas work on nodes that are ready and have free space.
+   * Whether a group has its shards, and all its replicas work on nodes that are ready and have free
+   * space.
    */
   boolean isHealthy(Group group) {
     for (ReplicaRef replica : group.replicas()) {

@@ -76,7 +76,8 @@ public record PeerClient(NodeChannels channels) implements Peers {
   /** A node that is too old counts as down, so it gets neither replicas nor leaderships. */
   @Override
   public CompletableFuture<Optional<NodeStatus>> status(NodeInfo node) {
-    return anyStatus(node).thenApply(said -> said.filter(it -> !ReleaseVersion.isTooOld(it.getVersion())));
+    return anyStatus(node)
+        .thenApply(said -> said.filter(it -> !ReleaseVersion.isTooOld(it.getVersion())));
   }
 
   /** The version of a node, if that is too old for this one. Always completes. */
@@ -139,7 +140,9 @@ public record PeerClient(NodeChannels channels) implements Peers {
   }
 
   /**
-   * The {@linkplain ShardMap#incarnationId incarnation id} in a node's shard map, whatever this node's is. Nodes of every release tell it. Always completes; empty when the node has no map, does not answer, or has another cluster id.
+   * The {@linkplain ShardMap#incarnationId incarnation id} in a node's shard map, whatever this
+   * node's is. Nodes of every release tell it. Always completes; empty when the node has no map,
+   * does not answer, or has another cluster id.
    */
   public CompletableFuture<Optional<UUID>> incarnationId(String nodeId) {
     return this.<GetShardMapResponse>ask(
@@ -167,9 +170,7 @@ public record PeerClient(NodeChannels channels) implements Peers {
         (stub, out) -> stub.meet(own, out));
   }
 
-  /**
-   * Introduces a node that has no shard map yet.
-   */
+  /** Introduces a node that has no shard map yet. */
   public static CompletableFuture<Introduction> meet(
       String nodeId, Channel channel, Introduction own) {
     return call(

@@ -10,7 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * A cache of the other nodes' statuses. {@link #status} always asks, as a safety decision must. Pollers use {@link #recent}, and so share their requests. Thread-safe.
+ * A cache of the other nodes' statuses. {@link #status} always asks, as a safety decision must.
+ * Pollers use {@link #recent}, and so share their requests. Thread-safe.
  */
 public final class PeerStatusCache implements Peers {
   /** Shorter than any poller's period, so that none gets its own last answer again. */
@@ -19,9 +20,7 @@ public final class PeerStatusCache implements Peers {
   private final Peers peers;
   private final LongSupplier nanoTime;
 
-  /**
-   * The last request to each node that was asked lately.
-   */
+  /** The last request to each node that was asked lately. */
   private final Map<NodeInfo, Question> questions = new ConcurrentHashMap<>();
 
   private record Question(long at, CompletableFuture<Optional<NodeStatus>> answer) {}

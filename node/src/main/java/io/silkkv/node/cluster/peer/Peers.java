@@ -6,7 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /** What nodes ask each other; the border to the network. Futures always complete. */
 public interface Peers extends StatusSource {
   /**
-   * Asks a node to transfer the leadership of a shard's group to another; completes with whether it did.
+   * Asks a node to transfer the leadership of a shard's group to another; completes with whether it
+   * did.
    */
   CompletableFuture<Boolean> transferLeadership(NodeInfo from, long shardId, String toNodeId);
 

@@ -25,9 +25,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Whether the disks that hold a shard have free space for more. A write fills the disks of all replicas, and a node whose disk has no byte left must stop: so a leader refuses writes that need space as soon as one of them is nearly full. Each node asks those that hold replicas of the groups which it leads every second; one that does not answer is not asked for its opinion.
+ * Whether the disks that hold a shard have free space for more. A write fills the disks of all
+ * replicas, and a node whose disk has no byte left must stop: so a leader refuses writes that need
+ * space as soon as one of them is nearly full. Each node asks those that hold replicas of the
+ * groups which it leads every second; one that does not answer is not asked for its opinion.
  *
- * <p>While the own disk is nearly full, what memory holds is flushed: deletes free nothing before they are in files, which compaction reads, and the log that they are in is kept until then. Nothing else would flush them, because a memtable of deletes never fills. Only as long as there is space for the files, though: a flush that waits for space holds up all later ones. Thread-safe.
+ * <p>While the own disk is nearly full, what memory holds is flushed: deletes free nothing before
+ * they are in files, which compaction reads, and the log that they are in is kept until then.
+ * Nothing else would flush them, because a memtable of deletes never fills. Only as long as there
+ * is space for the files, though: a flush that waits for space holds up all later ones.
+ * Thread-safe.
  */
 public final class ReplicaDiskSpace {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -38,9 +45,7 @@ public final class ReplicaDiskSpace {
   /** What a flush takes besides its data: a filter, an index, blocks that are not full. */
   private static final long FILE_BYTES = 64 << 10;
 
-  /**
-   * What a node said is valid so long.
-   */
+  /** What a node said is valid so long. */
   private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final String nodeId;
@@ -53,14 +58,10 @@ public final class ReplicaDiskSpace {
 
   private record Report(String why, long at) {}
 
-  /**
-   * Other nodes without free space.
-   */
+  /** Other nodes without free space. */
   private final Map<String, Report> others = new ConcurrentHashMap<>();
 
-  /**
-   * Nodes without free space, and why; nearly always empty.
-   */
+  /** Nodes without free space, and why; nearly always empty. */
   private volatile Map<String, String> full = Map.of();
 
   /** Confined to the thread that ticks. */
@@ -68,9 +69,7 @@ public final class ReplicaDiskSpace {
 
   private boolean asked;
 
-  /**
-   * When memory was last flushed to free space; confined to the thread that ticks.
-   */
+  /** When memory was last flushed to free space; confined to the thread that ticks. */
   private long flushedAt;
 
   private boolean fullBefore;
@@ -104,9 +103,7 @@ public final class ReplicaDiskSpace {
     return disk.get();
   }
 
-  /**
-   * Polls the disks; never waits. Call it often, from one thread.
-   */
+  /** Polls the disks; never waits. Call it often, from one thread. */
   public void tick() {
     long now = nanoTime.getAsLong();
     if (!asked || now - askedAt >= PERIOD_NANOS) {
@@ -195,9 +192,7 @@ public final class ReplicaDiskSpace {
         + " (node.disk-reserve-bytes). Delete data or free space on that disk";
   }
 
-  /**
-   * Why writes that need space are refused in a shard now; empty when they are not.
-   */
+  /** Why writes that need space are refused in a shard now; empty when they are not. */
   public String noSpace(Shard shard) {
     Map<String, String> now = full;
     if (now.isEmpty()) {

@@ -15,9 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The last statistics of the nodes that answer, joined by shard. Immutable.
- */
+/** The last statistics of the nodes that answer, joined by shard. Immutable. */
 final class ClusterStatistics {
   private final Map<String, GetFiguresResponse> byNode;
 
@@ -47,7 +45,9 @@ final class ClusterStatistics {
    */
   String zone(NodeInfo node) {
     GetFiguresResponse statistics = byNode.get(node.nodeId());
-    return statistics == null || statistics.getZone().isEmpty() ? node.zone() : statistics.getZone();
+    return statistics == null || statistics.getZone().isEmpty()
+        ? node.zone()
+        : statistics.getZone();
   }
 
   List<ReplicaFigures> replicas(long shardId) {
@@ -77,7 +77,8 @@ final class ClusterStatistics {
         leader.getBytes(),
         replicas.stream().mapToDouble(ClusterStatistics::load).sum(),
         leader.getKeysBySizeList(),
-        Collections.max(replicas, Comparator.comparingDouble(ClusterStatistics::load)).getKeysByLoadList());
+        Collections.max(replicas, Comparator.comparingDouble(ClusterStatistics::load))
+            .getKeysByLoadList());
   }
 
   private static double load(ReplicaFigures replica) {

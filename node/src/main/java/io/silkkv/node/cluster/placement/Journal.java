@@ -46,9 +46,7 @@ public final class Journal {
   @GuardedBy("this")
   private final Map<Long, PlacementStep> ofShards = new HashMap<>();
 
-  /**
-   * The last step of each group whose replicas change.
-   */
+  /** The last step of each group whose replicas change. */
   @GuardedBy("this")
   private final Map<Long, PlacementStep> ofGroups = new HashMap<>();
 

@@ -14,7 +14,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The liveness of the nodes: when a coordinator last heard each. The coordinator exchanges this with all nodes, so its successor goes on where it stopped, and a node knows it without a quorum too. Sightings are ordered by their rounds and travel as ages, so clocks may differ. Thread-safe.
+ * The liveness of the nodes: when a coordinator last heard each. The coordinator exchanges this
+ * with all nodes, so its successor goes on where it stopped, and a node knows it without a quorum
+ * too. Sightings are ordered by their rounds and travel as ages, so clocks may differ. Thread-safe.
  */
 public final class NodeLiveness {
   /** A shorter silence may be a pause, and is no event. */

@@ -72,7 +72,8 @@ public final class Placer {
       int configuredGroups,
       LongSupplier nanoTime) {
     this.liveness = new NodeLiveness(journal, nanoTime);
-    this.polls = new StatisticsPolls((node, what) -> source.statistics(node, what).thenApply(this::learn));
+    this.polls =
+        new StatisticsPolls((node, what) -> source.statistics(node, what).thenApply(this::learn));
     this.journal = journal;
     this.leaderCalm = leaderCalm;
     this.configuredGroups = configuredGroups;
@@ -98,7 +99,8 @@ public final class Placer {
     PlacementSettings settings =
         settings(agreement.settings(), polls.hasAsked(seen.statuses.keySet()));
     PlacementStatistics statistics =
-        new PlacementStatistics(now, nodes(map, seen, measurements), seen.groups, measurements.shards());
+        new PlacementStatistics(
+            now, nodes(map, seen, measurements), seen.groups, measurements.shards());
     Plan plan = Placement.plan(with(map, agreement.settings()), statistics, settings, memory);
     last =
         new PlacementRound(
@@ -116,7 +118,9 @@ public final class Placer {
   /** The map of the last plan is in force. Otherwise the next round plans as if it had not been. */
   public void accepted(Plan plan) {
     memory = plan.memory();
-    plan.steps().stream().filter(step -> !(step instanceof Step.TransferLeadership)).forEach(this::taken);
+    plan.steps().stream()
+        .filter(step -> !(step instanceof Step.TransferLeadership))
+        .forEach(this::taken);
     journal.retain(plan.next());
   }
 
@@ -165,9 +169,7 @@ public final class Placer {
         .build();
   }
 
-  /**
-   * No node's settings count until all that are up have spoken: the quickest must not decide.
-   */
+  /** No node's settings count until all that are up have spoken: the quickest must not decide. */
   private static Map<String, ClusterSettings> given(ClusterStatistics measurements, Seen seen) {
     Map<String, ClusterSettings> given = new HashMap<>();
     measurements
@@ -201,7 +203,8 @@ public final class Placer {
         cluster.get(Setting.PLACEMENT_MAX_SHARDS));
   }
 
-  private static Map<String, NodeStatistics> nodes(ShardMap map, Seen seen, ClusterStatistics measurements) {
+  private static Map<String, NodeStatistics> nodes(
+      ShardMap map, Seen seen, ClusterStatistics measurements) {
     Map<String, NodeStatistics> nodes = new HashMap<>();
     seen.statuses.forEach(
         (nodeId, status) ->

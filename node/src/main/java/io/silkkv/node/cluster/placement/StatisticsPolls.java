@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the nodes for their statistics beside the coordinator's rounds, which never wait for them. Used by one round at a time.
+ * Asks the nodes for their statistics beside the coordinator's rounds, which never wait for them.
+ * Used by one round at a time.
  */
 public final class StatisticsPolls {
   private static final int POLLS_PER_WINDOW = 30;
@@ -26,7 +27,8 @@ public final class StatisticsPolls {
   @FunctionalInterface
   public interface Source {
     /** Always completes; empty when the node does not answer. */
-    CompletableFuture<Optional<GetFiguresResponse>> statistics(NodeInfo node, GetFiguresRequest what);
+    CompletableFuture<Optional<GetFiguresResponse>> statistics(
+        NodeInfo node, GetFiguresRequest what);
   }
 
   /** A question, and the answer before it, which counts until this one has ended. */

@@ -38,9 +38,7 @@ final class RecoveryPlanner {
   /** More than lost nodes can be ahead in map versions, epochs or terms, which clients remember. */
   private static final long LEAP = 1_000_000;
 
-  /**
-   * Likewise for versions of keys, which a restore raises by 2^32.
-   */
+  /** Likewise for versions of keys, which a restore raises by 2^32. */
   private static final long SEQUENCE_LEAP = 1L << 40;
 
   private final List<Survivor> survivors;
@@ -137,7 +135,8 @@ final class RecoveryPlanner {
   private RecoveryPlan plan() {
     check();
     var map = io.silkkv.v1.ShardMap.newBuilder();
-    SurvivingCopy metaSource = SurvivingCopy.best(copies.stream().filter(RecoveryPlanner::isMeta).toList());
+    SurvivingCopy metaSource =
+        SurvivingCopy.best(copies.stream().filter(RecoveryPlanner::isMeta).toList());
     map.setMeta(shard(ShardMap.META_SHARD_ID, ByteString.EMPTY, null, metaSource).toProto());
     before.shards().forEach(old -> cut(old).forEach(shard -> map.addShards(shard.toProto())));
     survivors.forEach(survivor -> map.addNodes(node(survivor.getNodeId()).toProto()));

@@ -62,9 +62,7 @@ public abstract class QueuedRequest {
     LATER
   }
 
-  /**
-   * For statistics; null while it was never queued.
-   */
+  /** For statistics; null while it was never queued. */
   @Nullable RequestClass kind;
 
   /** Since when it waits for its present turn. */

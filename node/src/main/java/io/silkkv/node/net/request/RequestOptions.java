@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * How requests are told apart, and how many may wait.
  *
- * @param separation whether classes have workers of their own. Without it every read takes its turn with all others, whatever it costs: the system that SILK+ is compared with
+ * @param separation whether classes have workers of their own. Without it every read takes its turn
+ *     with all others, whatever it costs: the system that SILK+ is compared with
  * @param longBytes a value, a reply or a write is long from this many bytes on
  * @param longWriteWorkers workers that prefer LONG_WRITE; 1 or more, as for the other two
  * @param longReadWorkers workers that prefer LONG_READ

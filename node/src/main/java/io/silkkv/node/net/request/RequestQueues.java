@@ -19,7 +19,15 @@ import org.slf4j.LoggerFactory;
 /**
  * The workers of SILK+'s Algorithm 2 with their queues.
  *
- * <p>How the algorithm maps to this node: its cheapest two classes have no queue here. A get is tried as SHORT_READ on the thread that read it from the network, together with all others of its message, because handing over a microsecond's work costs several; that event loop, with the network's buffer as its queue, is the worker with affinity SHORT_READ, and nothing ever waits in front of that probe but other probes. What memory answers with few bytes is answered there. The rest is dispatched as the algorithm says: many bytes as LONG_READ, a miss (or a scan) as DISK_READ. SHORT_WRITE is the queue of small commands at each shard's log, where they gather until an entry takes them all, and LONG_WRITE its second queue ({@code ProposalBatcher}); a long write gets there by way of a worker here, which encodes it.
+ * <p>How the algorithm maps to this node: its cheapest two classes have no queue here. A get is
+ * tried as SHORT_READ on the thread that read it from the network, together with all others of its
+ * message, because handing over a microsecond's work costs several; that event loop, with the
+ * network's buffer as its queue, is the worker with affinity SHORT_READ, and nothing ever waits in
+ * front of that probe but other probes. What memory answers with few bytes is answered there. The
+ * rest is dispatched as the algorithm says: many bytes as LONG_READ, a miss (or a scan) as
+ * DISK_READ. SHORT_WRITE is the queue of small commands at each shard's log, where they gather
+ * until an entry takes them all, and LONG_WRITE its second queue ({@code ProposalBatcher}); a long
+ * write gets there by way of a worker here, which encodes it.
  *
  * <p>Thread-safe. The lock is a leaf; nothing is called while it is held.
  */
@@ -143,9 +151,7 @@ public final class RequestQueues implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Statistics of all classes, in their order.
-   */
+  /** Statistics of all classes, in their order. */
   public List<RequestStatistics> statistics() {
     List<RequestStatistics> all = new ArrayList<>();
     long now = nanoTime.getAsLong();

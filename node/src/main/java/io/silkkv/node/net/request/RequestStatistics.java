@@ -32,9 +32,7 @@ public record RequestStatistics(
     return new RequestStatistics(kind, 0, 0, 0, served, Waits.NONE, 0, 0, 0);
   }
 
-  /**
-   * A class of writes: what waits here and what waits in the proposal queues of the led shards.
-   */
+  /** A class of writes: what waits here and what waits in the proposal queues of the led shards. */
   public RequestStatistics plus(LaneStatistics lanes) {
     return new RequestStatistics(
         kind,

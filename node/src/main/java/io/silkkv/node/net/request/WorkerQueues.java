@@ -15,9 +15,13 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queues of all workers, and who is busy: everything about {@link RequestQueues} that needs no thread. In a queue, connections take turns. The requests of one are first come, first served by the time since which a request waits: a read that was first tried in memory does not lose its place to those that came after it, while the next page of a scan waits behind all that is there.
+ * The queues of all workers, and who is busy: everything about {@link RequestQueues} that needs no
+ * thread. In a queue, connections take turns. The requests of one are first come, first served by
+ * the time since which a request waits: a read that was first tried in memory does not lose its
+ * place to those that came after it, while the next page of a scan waits behind all that is there.
  *
- * <p>Not thread-safe: guarded by the lock of its owner. Times are given, so that tests have their own.
+ * <p>Not thread-safe: guarded by the lock of its owner. Times are given, so that tests have their
+ * own.
  */
 final class WorkerQueues {
   private static final Comparator<QueuedRequest> ORDER =
@@ -209,9 +213,7 @@ final class WorkerQueues {
     }
   }
 
-  /**
-   * One class's statistics.
-   */
+  /** One class's statistics. */
   private static final class Tally {
     private final WaitMeter waits;
     private int waiting;

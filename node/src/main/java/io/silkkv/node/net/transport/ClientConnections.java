@@ -22,9 +22,9 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <p>Other nodes and operators use the same port, and only a call tells who has connected. So some
  * spare connections are accepted beyond the limit. A client's {@code Kv} call on one is answered
- * OVERLOADED, and the connection is closed. A client opens its connection for {@link TrafficClass#BULK}
- * late, so half of the spare ones may stay as such. Beyond the spare ones, a socket is closed at
- * once.
+ * OVERLOADED, and the connection is closed. A client opens its connection for {@link
+ * TrafficClass#BULK} late, so half of the spare ones may stay as such. Beyond the spare ones, a
+ * socket is closed at once.
  *
  * <p>Thread-safe.
  */
@@ -136,7 +136,9 @@ public final class ClientConnections {
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       Channel channel = (Channel) accepted;
       if (take(sockets, channel)) {
-        channel.pipeline().addLast(new ClientConnection(ClientConnections.this, channel, threads::lagOf));
+        channel
+            .pipeline()
+            .addLast(new ClientConnection(ClientConnections.this, channel, threads::lagOf));
         context.fireChannelRead(channel);
       } else {
         countRefused();

@@ -36,9 +36,7 @@ final class GuardedMethod<Q, R> implements ServerCallHandler<Q, R> {
     this.streamed = streamed;
   }
 
-  /**
-   * A service with all its methods guarded.
-   */
+  /** A service with all its methods guarded. */
   static ServerServiceDefinition allOf(ServerServiceDefinition service) {
     List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
     service.getMethods().forEach(method -> methods.add(of(method)));

@@ -90,9 +90,7 @@ public final class InboundCall {
   /** Confined to the serving thread. */
   private @Nullable ErrorDetail refusal;
 
-  /**
-   * Confined to the serving thread, too.
-   */
+  /** Confined to the serving thread, too. */
   private @Nullable Status unreadable;
 
   InboundCall(ClientConnection connection) {

@@ -12,9 +12,7 @@ final class LoopLag {
   /** The period of the timer while it is punctual. A shorter lag may fall between two firings. */
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /**
-   * The shortest delay that counts as a lag. Timers are this late on a healthy machine too.
-   */
+  /** The shortest delay that counts as a lag. Timers are this late on a healthy machine too. */
   static final long RESOLUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** The timer's longest delay since {@link #takeLongestNanos}. */

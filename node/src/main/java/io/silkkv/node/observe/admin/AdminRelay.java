@@ -31,7 +31,11 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * Passes a command's call on to a node that the command cannot reach, as behind a port-forward or a load balancer. The other node grants it the permissions of a node, and learns of the user only for its audit log. So the relay must stand behind access control, which takes out of an answer what the user may not see. Deadline and cancellation travel with the gRPC context, and the limits on open calls bound the relayed ones. Thread-safe.
+ * Passes a command's call on to a node that the command cannot reach, as behind a port-forward or a
+ * load balancer. The other node grants it the permissions of a node, and learns of the user only
+ * for its audit log. So the relay must stand behind access control, which takes out of an answer
+ * what the user may not see. Deadline and cancellation travel with the gRPC context, and the limits
+ * on open calls bound the relayed ones. Thread-safe.
  */
 public final class AdminRelay implements ServerInterceptor {
   /** Calls whose request or answer may have hundreds of kilobytes. */
@@ -45,16 +49,15 @@ public final class AdminRelay implements ServerInterceptor {
   private final BiFunction<String, TrafficClass, Channel> channels;
 
   /**
-   * @param channels gives the channel to a node, by its id; see {@link io.silkkv.node.cluster.peer.NodeChannels#channel}
+   * @param channels gives the channel to a node, by its id; see {@link
+   *     io.silkkv.node.cluster.peer.NodeChannels#channel}
    */
   public AdminRelay(String nodeId, BiFunction<String, TrafficClass, Channel> channels) {
     this.nodeId = nodeId;
     this.channels = channels;
   }
 
-  /**
-   * Wraps a service, which gets all but the calls that ask to be relayed.
-   */
+  /** Wraps a service, which gets all but the calls that ask to be relayed. */
   public BindableService around(BindableService service) {
     return () -> ServerInterceptors.intercept(service, this);
   }
@@ -77,7 +80,8 @@ public final class AdminRelay implements ServerInterceptor {
     ((ServerCallStreamObserver<A>) out).setOnCancelHandler(() -> {});
     Principal caller = Principal.current();
     Metadata origin = caller == null ? new Metadata() : caller.relayedBy(nodeId);
-    TrafficClass link = LARGE.contains(method.getFullMethodName()) ? TrafficClass.BULK : TrafficClass.SHORT;
+    TrafficClass link =
+        LARGE.contains(method.getFullMethodName()) ? TrafficClass.BULK : TrafficClass.SHORT;
     var unused =
         PeerClient.<Channel, A>call(
                 target,

@@ -333,9 +333,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             });
   }
 
-  /**
-   * Raft keeps the leadership where it is while the voters change.
-   */
+  /** Raft keeps the leadership where it is while the voters change. */
   private Throwable laterIfBusy(Shard asked, Throwable failure) {
     ShardMap map = maps.map();
     Shard now = Objects.requireNonNullElse(map.byId(asked.shardId()), asked);

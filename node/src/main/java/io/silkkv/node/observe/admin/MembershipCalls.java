@@ -39,9 +39,7 @@ import org.slf4j.LoggerFactory;
  * up. Thread-safe.
  */
 final class MembershipCalls {
-  /**
-   * For callers that wait for a step of the planner, which runs twice a second.
-   */
+  /** For callers that wait for a step of the planner, which runs twice a second. */
   static final int BUSY_RETRY_MILLIS = 500;
 
   private static final int LEADER_RETRY_MILLIS = 50;

@@ -122,9 +122,7 @@ public final class StatusReport {
     return status;
   }
 
-  /**
-   * The brief status with the scheduler's statistics, the volumes, and the dates of backups.
-   */
+  /** The brief status with the scheduler's statistics, the volumes, and the dates of backups. */
   public NodeStatus withIo() {
     return withIo(inputs.lastSample().get()).build();
   }
@@ -385,9 +383,7 @@ public final class StatusReport {
     return Double.isNaN(figure) ? 0 : figure;
   }
 
-  /**
-   * A new role gets its name in the contract on purpose, not by its Java name.
-   */
+  /** A new role gets its name in the contract on purpose, not by its Java name. */
   private static String role(ReplicaState.Role role) {
     return switch (role) {
       case LEADER -> "LEADER";

@@ -52,9 +52,7 @@ public final class ClusterConsole implements ConsoleData {
   /** At a time. Each holds an HTTP thread, and a part of every node's recording. */
   private static final int MAX_INQUIRIES = 2;
 
-  /**
-   * Where the statistics come from. Each answer completes within seconds.
-   */
+  /** Where the statistics come from. Each answer completes within seconds. */
   public interface Sources {
     CompletableFuture<NodeStatus> status(String nodeId);
 
@@ -207,7 +205,8 @@ public final class ClusterConsole implements ConsoleData {
       series.addCurves(history, chosenNode, now);
       Period period = timeRange.period();
       if (period != null) {
-        series = new ConsoleSeries(inquiry, members.nodes(), period.fromMillis(), period.toMillis());
+        series =
+            new ConsoleSeries(inquiry, members.nodes(), period.fromMillis(), period.toMillis());
       }
       series.addLogs(history);
       return json(history.setReport(inquiry.why(from, to)));
@@ -231,9 +230,7 @@ public final class ClusterConsole implements ConsoleData {
     return Intervals.PERIOD.multipliedBy(2 + maps.get().shards().size() / SHARDS_PER_PERIOD);
   }
 
-  /**
-   * Without the coordinator's statistics, the map still says where each shard is.
-   */
+  /** Without the coordinator's statistics, the map still says where each shard is. */
   private KeySpace keySpace() {
     Duration interval = shardsInterval();
     Reading<PlacementReport> reading = measured.reading(interval);

@@ -17,9 +17,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The calls by which a console gets its data from the nodes. Thread-safe.
- */
+/** The calls by which a console gets its data from the nodes. Thread-safe. */
 public record ConsoleQueries(
     String self, VitalsService own, PeerClient peers, NodeLiveness liveness, InstantSource clock)
     implements ClusterConsole.Sources {
@@ -45,7 +43,8 @@ public record ConsoleQueries(
 
   @Override
   public Inquiry.Source recordings() {
-    return new RecordingClient(node -> peers.channels().channel(node, TrafficClass.BULK), READING, clock);
+    return new RecordingClient(
+        node -> peers.channels().channel(node, TrafficClass.BULK), READING, clock);
   }
 
   @Override

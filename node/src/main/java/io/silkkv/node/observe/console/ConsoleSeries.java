@@ -23,7 +23,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the console shows of a period of time, the last minutes or any other: the nodes' recordings, and what they lack. Immutable.
+ * What the console shows of a period of time, the last minutes or any other: the nodes' recordings,
+ * and what they lack. Immutable.
  */
 final class ConsoleSeries {
   private static final int POINTS = 300;

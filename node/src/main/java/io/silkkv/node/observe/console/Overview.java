@@ -23,9 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Joins the current state of all nodes into the console's overview.
- */
+/** Joins the current state of all nodes into the console's overview. */
 final class Overview {
   static final int EVENTS = 50;
   static final int SLOW_CALLS = 30;
@@ -89,7 +87,8 @@ final class Overview {
     }
     Interval newest = recent.getIntervals(recent.getIntervalsCount() - 1);
     if (recent.getNowMillis() - newest.getEndMillis() <= FRESH_MILLIS) {
-      IntervalStatistic.DRAWN.forEach(statistic -> row.putNow(statistic.key(), statistic.of(newest)));
+      IntervalStatistic.DRAWN.forEach(
+          statistic -> row.putNow(statistic.key(), statistic.of(newest)));
     }
   }
 
@@ -120,7 +119,8 @@ final class Overview {
   }
 
   private static NodeStatus withUnhealthyGroupsOnly(NodeStatus node) {
-    List<GroupStatus> unhealthy = node.getGroupsList().stream().filter(Overview::isUnhealthy).toList();
+    List<GroupStatus> unhealthy =
+        node.getGroupsList().stream().filter(Overview::isUnhealthy).toList();
     return node.toBuilder().clearGroups().addAllGroups(unhealthy).build();
   }
 

@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the last answer to a query. However many pages are open, it is asked once per interval, and never while none is. Thread-safe.
+ * Caches the last answer to a query. However many pages are open, it is asked once per interval,
+ * and never while none is. Thread-safe.
  */
 final class Polled<T> {
   /** How long pages wait for an answer. Each holds one of the few HTTP threads meanwhile. */

@@ -1,6 +1,4 @@
-/**
- * The statistics of the web console: what each node keeps, and how any node gathers them.
- */
+/** The statistics of the web console: what each node keeps, and how any node gathers them. */
 @NullMarked
 package io.silkkv.node.observe.console;
 

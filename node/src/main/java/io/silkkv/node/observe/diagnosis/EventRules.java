@@ -109,9 +109,7 @@ final class EventRules {
             + " ms");
   }
 
-  /**
-   * The node is the one that has lost the leadership.
-   */
+  /** The node is the one that has lost the leadership. */
   private Optional<Suspect> leaderChange(Reported reported) {
     if (!changesLeader(reported)) {
       return Optional.empty();

@@ -90,9 +90,7 @@ final class Gaps {
     long width = readMillis / Inquiry.INTERVALS;
     long end = next.getEndMillis();
     long period = Intervals.PERIOD.toMillis();
-    if (width > period
-        && Intervals.start(next) - coveredMillis > period
-        && reread++ < MAX_REREAD) {
+    if (width > period && Intervals.start(next) - coveredMillis > period && reread++ < MAX_REREAD) {
       reader.read(end - width - SLACK_MILLIS, end).forEach(this::pass);
     }
     pass(next);

@@ -26,7 +26,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Asks all nodes about a period of time, for {@code silkkv why} and the console alike. A long stretch is first read coarsely, and then its worst parts in detail, so memory does not grow with its length. All times are by this process's clock. Blocks; for one thread.
+ * Asks all nodes about a period of time, for {@code silkkv why} and the console alike. A long
+ * stretch is first read coarsely, and then its worst parts in detail, so memory does not grow with
+ * its length. All times are by this process's clock. Blocks; for one thread.
  */
 public final class Inquiry {
   /** Of a report; the rest are counted. */
@@ -81,9 +83,7 @@ public final class Inquiry {
     this.withKeys = withKeys;
   }
 
-  /**
-   * The outages and slow periods that overlap a period of time, with their causes.
-   */
+  /** The outages and slow periods that overlap a period of time, with their causes. */
   public WhyReport why(long fromMillis, long toMillis) {
     Range<Long> asked = Range.closedOpen(fromMillis, toMillis);
     Range<Long> around = around(asked);
@@ -213,7 +213,8 @@ public final class Inquiry {
   }
 
   /** What to read in detail: first the times with an outage, and then those that cost most. */
-  private static List<Range<Long>> suspect(RecordedPast past, List<Outage> outages, Range<Long> asked) {
+  private static List<Range<Long>> suspect(
+      RecordedPast past, List<Outage> outages, Range<Long> asked) {
     return Stream.concat(
             outages.stream()
                 .map(Outage::span)
@@ -295,18 +296,14 @@ public final class Inquiry {
         GetRecordingRequest.newBuilder().setMostIntervals(INTERVALS));
   }
 
-  /**
-   * The slowest calls of all nodes in a period of time, in the order of time.
-   */
+  /** The slowest calls of all nodes in a period of time, in the order of time. */
   public List<SlowCallLine> slowest(long fromMillis, long toMillis, int calls) {
     return slowest(
         read(fromMillis, toMillis, GetRecordingRequest.newBuilder().setMostSlowCalls(calls)),
         calls);
   }
 
-  /**
-   * The slowest calls in recordings that have been read.
-   */
+  /** The slowest calls in recordings that have been read. */
   public static List<SlowCallLine> slowest(Map<String, Recording> recordings, int calls) {
     return recordings.entrySet().stream()
         .flatMap(

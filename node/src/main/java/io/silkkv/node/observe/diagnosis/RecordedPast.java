@@ -69,9 +69,7 @@ final class RecordedPast {
     return intervals.keySet();
   }
 
-  /**
-   * The intervals of all nodes that overlap a period of time.
-   */
+  /** The intervals of all nodes that overlap a period of time. */
   List<Interval> during(long fromMillis, long toMillis) {
     return nodes().stream().flatMap(node -> during(node, fromMillis, toMillis).stream()).toList();
   }
@@ -84,9 +82,7 @@ final class RecordedPast {
                 node.getValue().values().stream().map(each -> new Symptoms(node.getKey(), each)));
   }
 
-  /**
-   * A node's intervals that overlap a period of time, in order.
-   */
+  /** A node's intervals that overlap a period of time, in order. */
   List<Interval> during(String node, long fromMillis, long toMillis) {
     List<Interval> found = new ArrayList<>();
     for (Interval each :

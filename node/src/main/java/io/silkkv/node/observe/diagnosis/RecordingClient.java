@@ -30,7 +30,8 @@ public final class RecordingClient implements Inquiry.Source {
    * @param channels by node id
    * @param deadline of each call
    */
-  public RecordingClient(Function<String, Channel> channels, Duration deadline, InstantSource clock) {
+  public RecordingClient(
+      Function<String, Channel> channels, Duration deadline, InstantSource clock) {
     this.channels = channels;
     this.deadline = deadline;
     this.clock = clock;

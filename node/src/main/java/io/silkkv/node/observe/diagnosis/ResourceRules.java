@@ -114,7 +114,8 @@ final class ResourceRules {
     double cpu = Math.max(seen(Stage.CPU), explains(statistics.getLongestCpuWait()));
     boolean ownWork = statistics.getCpuUsed() >= statistics.getCpuLimit() / 2;
     addUnlessBackground(
-        new Suspect(Cause.LACK_OF_CPU, node, cpu * symptoms.reach(Stage.CPU), processors(statistics)),
+        new Suspect(
+            Cause.LACK_OF_CPU, node, cpu * symptoms.reach(Stage.CPU), processors(statistics)),
         ownWork ? statistics : Interval.getDefaultInstance());
 
     double disk = explains(diskDelay(statistics));
@@ -151,7 +152,8 @@ final class ResourceRules {
       add(Cause.LACK_OF_CPU, node, cpu * reach, processors(statistics));
     }
     addUnlessBackground(
-        new Suspect(Cause.SLOW_DISK, node, explains(diskDelay(statistics)) * reach, disk(statistics)),
+        new Suspect(
+            Cause.SLOW_DISK, node, explains(diskDelay(statistics)) * reach, disk(statistics)),
         statistics);
   }
 
@@ -192,9 +194,7 @@ final class ResourceRules {
     }
   }
 
-  /**
-   * Such a node delays probes by itself, also those that were sent before its statistics begin.
-   */
+  /** Such a node delays probes by itself, also those that were sent before its statistics begin. */
   private boolean isSlowToAnswer(String node, Interval statistics, double roundTrip) {
     long sent =
         Intervals.start(statistics) - Intervals.PERIOD.toMillis() - Math.round(1e3 * roundTrip);
@@ -219,9 +219,7 @@ final class ResourceRules {
     return Math.min(CERTAIN, WAITS_PER_CALL * seconds / symptoms.delay());
   }
 
-  /**
-   * How much of a slow call a cause with a stage of its own can explain.
-   */
+  /** How much of a slow call a cause with a stage of its own can explain. */
   private double seen(Stage stage) {
     return Math.min(CERTAIN, WAITS_PER_CALL * symptoms.share(stage));
   }
@@ -241,7 +239,8 @@ final class ResourceRules {
   }
 
   private static boolean hasHeavyBackground(Interval statistics) {
-    double heavy = statistics.hasDeviceRate() ? HEAVY_SHARE * statistics.getDeviceRate() : HEAVY_RATE;
+    double heavy =
+        statistics.hasDeviceRate() ? HEAVY_SHARE * statistics.getDeviceRate() : HEAVY_RATE;
     return statistics.getBackgroundRate() >= Math.max(heavy, statistics.getClientRate());
   }
 

@@ -15,7 +15,8 @@ record Suspect(Cause cause, String node, double score, String evidence) {
   static final double CONVINCING = 0.35;
 
   /**
-   * Of a measured fault that explains all. An event that ends a leadership or a shard ranks above it.
+   * Of a measured fault that explains all. An event that ends a leadership or a shard ranks above
+   * it.
    */
   static final double CERTAIN = 1;
 

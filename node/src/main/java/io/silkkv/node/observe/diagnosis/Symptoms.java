@@ -99,7 +99,8 @@ record Symptoms(String node, Interval interval) {
   }
 
   /**
-   * Like {@link #reach}, for other nodes and the links to them, which do not fill this node's own queues.
+   * Like {@link #reach}, for other nodes and the links to them, which do not fill this node's own
+   * queues.
    */
   double reachOfOthers() {
     return reach(Stage.REPLICATION, Stage.FORWARD) - share(Stage.SOCKET, Stage.QUEUE);

@@ -4,7 +4,9 @@ import io.silkkv.v1.PeakDelay;
 import java.util.Arrays;
 
 /**
- * The last 15 seconds of one delay, in milliseconds. A node is judged by the part that its own load does not explain, and reports all of it to others. Both choices favour the verdict "healthy". Not thread-safe.
+ * The last 15 seconds of one delay, in milliseconds. A node is judged by the part that its own load
+ * does not explain, and reports all of it to others. Both choices favour the verdict "healthy". Not
+ * thread-safe.
  */
 final class DelayWindow {
   private static final int RECENT = 5;

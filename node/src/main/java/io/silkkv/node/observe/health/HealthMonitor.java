@@ -23,9 +23,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds this node's {@link SlowNodeDetector} with samples, and publishes its verdicts. It asks the neighbours
- * only while one of them or this node has work, looks slow, or reaches no leader. It works on the
- * thread of the {@code NodeSampler}. Thread-safe.
+ * Feeds this node's {@link SlowNodeDetector} with samples, and publishes its verdicts. It asks the
+ * neighbours only while one of them or this node has work, looks slow, or reaches no leader. It
+ * works on the thread of the {@code NodeSampler}. Thread-safe.
  */
 public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     implements AutoCloseable {
@@ -121,9 +121,7 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     return roundTrips;
   }
 
-  /**
-   * A leader here stepped down because its log stalled. Returns at once.
-   */
+  /** A leader here stepped down because its log stalled. Returns at once. */
   public void abdicated() {
     Feed fed = feed;
     if (fed != null) {
@@ -186,7 +184,8 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
                     roundTrips.add(neighbour, nanoTime.getAsLong() - sent, failure == null))
             .thenAcceptAsync(
                 answer ->
-                    judge.heard(neighbour, answer, HealthSampler.millis(nanoTime.getAsLong() - sent)),
+                    judge.heard(
+                        neighbour, answer, HealthSampler.millis(nanoTime.getAsLong() - sent)),
                 thread);
   }
 

@@ -4,7 +4,8 @@ import io.silkkv.node.platform.disk.ReadTimes;
 import java.util.Map;
 
 /**
- * What the {@link SlowNodeDetector} needs of the half second between two samples. Delays are in milliseconds.
+ * What the {@link SlowNodeDetector} needs of the half second between two samples. Delays are in
+ * milliseconds.
  *
  * @param timer how late its timer fired on average
  * @param pause how late it fired at most

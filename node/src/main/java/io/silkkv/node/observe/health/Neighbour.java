@@ -86,7 +86,9 @@ final class Neighbour {
     return silent >= STREAK;
   }
 
-  /** Its delay to compare with that of node {@code self}; {@link HealthSample#NONE} when unknown. */
+  /**
+   * Its delay to compare with that of node {@code self}; {@link HealthSample#NONE} when unknown.
+   */
   int delay(Signal signal, Pattern pattern, String self) {
     if (!report.hasHealth()) {
       return HealthSample.NONE;

@@ -3,7 +3,8 @@ package io.silkkv.node.observe.health;
 import io.silkkv.node.platform.disk.ReadTimes;
 
 /**
- * How much of a node's delays its own load explains, in milliseconds. Such delays would follow the leadership to the next node, so they must not move it. Not thread-safe.
+ * How much of a node's delays its own load explains, in milliseconds. Such delays would follow the
+ * leadership to the next node, so they must not move it. Not thread-safe.
  */
 final class OwnLoad {
   /** The first samples of a process, which loads classes and replays its logs, do not count. */
@@ -33,14 +34,10 @@ final class OwnLoad {
   /** Quicker reads are no sign of a queue in the volume. */
   private static final int QUEUE_MILLIS = 4;
 
-  /**
-   * A disk probe may slip through a queue, so a new burst of reads has this long to delay some.
-   */
+  /** A disk probe may slip through a queue, so a new burst of reads has this long to delay some. */
   private static final int PROBING_SAMPLES = 6;
 
-  /**
-   * A burst of reads is new after so many samples without one.
-   */
+  /** A burst of reads is new after so many samples without one. */
   private static final int CALM_SAMPLES = 30;
 
   /** A sync or a disk probe is up to this many requests, each of which waits as a read does. */
@@ -68,8 +65,8 @@ final class OwnLoad {
   private long overloadedUntil;
 
   /**
-   * @param smallerThanMost whether a majority of the nodes may use clearly more CPUs, and so would do
-   *     better with the same load
+   * @param smallerThanMost whether a majority of the nodes may use clearly more CPUs, and so would
+   *     do better with the same load
    */
   void add(HealthSample sample, boolean smallerThanMost) {
     samples++;
@@ -78,7 +75,8 @@ final class OwnLoad {
     // What a pause has held up may end in the next sample.
     pause = Math.max(lastPause, sample.pause());
     lastPause = sample.pause();
-    loopLag = isSmallerThanMost() ? 0 : Math.max(0, Math.max(lastLoopLag, sample.loopLag()) - pause);
+    loopLag =
+        isSmallerThanMost() ? 0 : Math.max(0, Math.max(lastLoopLag, sample.loopLag()) - pause);
     lastLoopLag = sample.loopLag();
     if (load.disk()) {
       diskLoadedUntil = samples + DRAIN_SAMPLES;

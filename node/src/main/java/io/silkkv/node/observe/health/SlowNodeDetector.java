@@ -18,11 +18,16 @@ import org.jspecify.annotations.Nullable;
  * Detects whether this node is slow, by comparing its delays with those of its neighbours.
  *
  * <ul>
- * <li>The node is an <em>outlier</em> while a delay exceeds the floor, and is over {@value #TIMES} times that of enough neighbours to form a majority without it. What its {@link OwnLoad} explains does not count.
- * <li>So is a node that is to blame for its {@link WriteRefusals} of writes.
- * <li>An outlier is <em>marked</em> slow until its {@link FaultProbation} ends, unless a majority would then be marked. A node that has recovered leaves its mark to a new outlier.
- * <li>A delay that arrives just after a neighbour was marked for it, and has left that neighbour, follows the leadership. Another move would not help, so the delay is tolerated.
- * <li>A link is <em>cut</em> when a neighbour is silent here, but answers another one. Neither end is marked, because neither is to blame. Silence at an overloaded end is no cut.
+ *   <li>The node is an <em>outlier</em> while a delay exceeds the floor, and is over {@value
+ *       #TIMES} times that of enough neighbours to form a majority without it. What its {@link
+ *       OwnLoad} explains does not count.
+ *   <li>So is a node that is to blame for its {@link WriteRefusals} of writes.
+ *   <li>An outlier is <em>marked</em> slow until its {@link FaultProbation} ends, unless a majority
+ *       would then be marked. A node that has recovered leaves its mark to a new outlier.
+ *   <li>A delay that arrives just after a neighbour was marked for it, and has left that neighbour,
+ *       follows the leadership. Another move would not help, so the delay is tolerated.
+ *   <li>A link is <em>cut</em> when a neighbour is silent here, but answers another one. Neither
+ *       end is marked, because neither is to blame. Silence at an overloaded end is no cut.
  * </ul>
  *
  * <p>Pure: time comes with each call, in nanoseconds. Not thread-safe.
@@ -45,9 +50,7 @@ final class SlowNodeDetector {
   /** From a verdict until the load has arrived at the new leader. */
   private static final long MOVE_MILLIS = 5_000;
 
-  /**
-   * Then the leadership moves once more, in case two faults have merely coincided.
-   */
+  /** Then the leadership moves once more, in case two faults have merely coincided. */
   private static final long TOLERANCE_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private record Mark(String reason, String detail) {}
@@ -103,9 +106,7 @@ final class SlowNodeDetector {
     }
   }
 
-  /**
-   * A leader here stepped down because its log stalled. Once is too little for a mark.
-   */
+  /** A leader here stepped down because its log stalled. Once is too little for a mark. */
   void abdicated(long now) {
     stalls.fault(now);
   }
@@ -235,7 +236,8 @@ final class SlowNodeDetector {
   /** Holds a new finding back for as long as it may be the beginning of an overload. */
   private @Nullable Finding confirmed(@Nullable Finding finding) {
     findingsInARow = finding == null ? 0 : Math.min(findingsInARow, ONSET_SAMPLES) + 1;
-    boolean early = mark == null && findingsInARow <= ONSET_SAMPLES && load.couldBeOverloadedByCalls();
+    boolean early =
+        mark == null && findingsInARow <= ONSET_SAMPLES && load.couldBeOverloadedByCalls();
     return early ? null : finding;
   }
 

@@ -9,12 +9,17 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Tells whether this node refuses a group's writes for a reason of its own. All replicas apply the same writes, and each knows whether it would refuse more. So load shows in all of them, and a fault in one. Another replica is <em>better</em> if it has lately refused for less than a quarter of the time. This node is to blame
+ * Tells whether this node refuses a group's writes for a reason of its own. All replicas apply the
+ * same writes, and each knows whether it would refuse more. So load shows in all of them, and a
+ * fault in one. Another replica is <em>better</em> if it has lately refused for less than a quarter
+ * of the time. This node is to blame
  *
  * <ul>
- * <li>if it has refused all writes for ten seconds, and one replica is better;
- * <li>if it leads with a full disk, and one replica is better;
- * <li>if it leads, has refused some writes for three seconds or for half of the last ten, and all replicas are better. Not if one of them did the same as leader within the last hour: a leader has the most work, so such refusals follow the leadership.
+ *   <li>if it has refused all writes for ten seconds, and one replica is better;
+ *   <li>if it leads with a full disk, and one replica is better;
+ *   <li>if it leads, has refused some writes for three seconds or for half of the last ten, and all
+ *       replicas are better. Not if one of them did the same as leader within the last hour: a
+ *       leader has the most work, so such refusals follow the leadership.
  * </ul>
  *
  * The blame outlasts the leadership. Pure: time is counted in samples. Not thread-safe.
@@ -131,9 +136,7 @@ final class WriteRefusals {
     return groups.values().stream().anyMatch(history -> history.state.refused != Refused.NONE);
   }
 
-  /**
-   * Whether it has refused writes for some seconds.
-   */
+  /** Whether it has refused writes for some seconds. */
   boolean last() {
     return groups.values().stream().anyMatch(History::lasts);
   }
@@ -143,9 +146,7 @@ final class WriteRefusals {
     return describe(history -> history.blamed);
   }
 
-  /**
-   * Like {@link #fault}, but only if it takes no write of that group at all.
-   */
+  /** Like {@link #fault}, but only if it takes no write of that group at all. */
   String stall() {
     return describe(history -> history.blamed && history.hasStalledFor(LASTING));
   }

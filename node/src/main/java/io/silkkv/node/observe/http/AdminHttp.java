@@ -103,7 +103,8 @@ public final class AdminHttp implements AutoCloseable {
 
   private static final HealthReport NOT_SERVING =
       new HealthReport(
-          null, List.of(new HealthReport.Check("process", false, "is opening or closing its data")));
+          null,
+          List.of(new HealthReport.Check("process", false, "is opening or closing its data")));
 
   /**
    * What a running node shows.
@@ -135,9 +136,7 @@ public final class AdminHttp implements AutoCloseable {
   /** Null while the node starts or stops. */
   private volatile @Nullable Pages pages;
 
-  /**
-   * Null while the node starts or stops.
-   */
+  /** Null while the node starts or stops. */
   private volatile @Nullable ConsoleData console;
 
   private AdminHttp(HttpServer server, InetSocketAddress address, NodeTls tls) {
@@ -369,7 +368,9 @@ public final class AdminHttp implements AutoCloseable {
         // New certificates need a new handshake.
         exchange.getResponseHeaders().set("Connection", "close");
         String hint =
-            route.equals("/") ? "\nA browser needs one too: see docs/operate/monitoring.md#sign-in" : "";
+            route.equals("/")
+                ? "\nA browser needs one too: see docs/operate/monitoring.md#sign-in"
+                : "";
         return new Verdict(
             KvErrors.refused(Reason.UNAUTHENTICATED, refused.reason() + hint), false);
       }

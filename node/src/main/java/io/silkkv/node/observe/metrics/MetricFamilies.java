@@ -99,9 +99,7 @@ public final class MetricFamilies<T> {
         : label.toString().replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
   }
 
-  /**
-   * A value that grows and shrinks.
-   */
+  /** A value that grows and shrinks. */
   public void gauge(String name, ToDoubleFunction<T> value) {
     add(family(name, "gauge"), "", "", value::applyAsDouble);
   }
@@ -111,9 +109,7 @@ public final class MetricFamilies<T> {
     gauge(name, now -> holds.test(now) ? 1 : 0);
   }
 
-  /**
-   * A value that only grows.
-   */
+  /** A value that only grows. */
   public void counter(String name, ToDoubleFunction<T> value) {
     add(family(name + "_total", "counter"), "", "", value::applyAsDouble);
   }

@@ -35,9 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/**
- * The metrics of a node's parts, apart from those of its samples, engines and replicas.
- */
+/** The metrics of a node's parts, apart from those of its samples, engines and replicas. */
 public record NodeMeters(NodeMetrics metrics) {
   public void add(EngineResources resources, IoCounters files) {
     MetricFamilies<Usage> all = metrics.of(resources::usage);
@@ -137,7 +135,8 @@ public record NodeMeters(NodeMetrics metrics) {
     views.counter("views_leases_ended", ViewStatistics::leasesEnded);
     views.counter("views_bytes_ended", ViewStatistics::bytesEnded);
     addWaits(data.counters().waits());
-    addRequests(metrics.by("class", () -> Maps.uniqueIndex(data.requests(), RequestStatistics::kind)));
+    addRequests(
+        metrics.by("class", () -> Maps.uniqueIndex(data.requests(), RequestStatistics::kind)));
     addBackground(metrics.of(data::background));
     addTransactions(metrics.of(data::transactions));
   }

@@ -20,7 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * The node's metrics in Prometheus' text format. A scrape takes one snapshot for each {@link MetricFamilies}, so that its values describe the same moment. Thread-safe: scrapes take turns.
+ * The node's metrics in Prometheus' text format. A scrape takes one snapshot for each {@link
+ * MetricFamilies}, so that its values describe the same moment. Thread-safe: scrapes take turns.
  */
 public final class NodeMetrics implements AutoCloseable {
   private static final String TEXT = "text/plain; version=0.0.4";

@@ -10,14 +10,13 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What the Raft library counts, with the number of each group as the shard. It keeps dozens of metrics for each group; these are the ones that tell why replication is slow.
+ * What the Raft library counts, with the number of each group as the shard. It keeps dozens of
+ * metrics for each group; these are the ones that tell why replication is slow.
  */
 final class RaftMeters {
   private static final String GROUP = "@group-";
 
-  /**
-   * What identifies a metric among the samples.
-   */
+  /** What identifies a metric among the samples. */
   private record Key(String component, String statistic, Kind kind) {}
 
   private final MetricFamilies<Map<Key, Double>> all;
@@ -29,7 +28,8 @@ final class RaftMeters {
   }
 
   static MetricFamilies<?> of(Supplier<List<Sample>> samples) {
-    MetricFamilies<Map<Key, Double>> all = new MetricFamilies<>("shard", () -> byGroup(samples.get()));
+    MetricFamilies<Map<Key, Double>> all =
+        new MetricFamilies<>("shard", () -> byGroup(samples.get()));
     RaftMeters log = new RaftMeters(all, "log_worker");
     log.timer("log_sync", "syncTime");
     log.timer("log_flush", "flushTime");
@@ -55,7 +55,8 @@ final class RaftMeters {
   }
 
   private void timer(String name, String statistic) {
-    all.timer("raft_" + name, value(statistic, Kind.TIMER_COUNT), value(statistic, Kind.TIMER_NANOS));
+    all.timer(
+        "raft_" + name, value(statistic, Kind.TIMER_COUNT), value(statistic, Kind.TIMER_NANOS));
   }
 
   private void gauge(String name, String statistic) {

@@ -29,7 +29,8 @@ final class ReplicaMeters {
     addShards(metrics.by("shard", () -> byShard(replicas)));
   }
 
-  private static <T> Map<Long, T> byGroup(ReplicaDirectory replicas, Function<LocalGroup, T> statistics) {
+  private static <T> Map<Long, T> byGroup(
+      ReplicaDirectory replicas, Function<LocalGroup, T> statistics) {
     Map<Long, T> now = new LinkedHashMap<>();
     replicas.groups().forEach(group -> now.put(group.number(), statistics.apply(group)));
     return now;
@@ -45,7 +46,8 @@ final class ReplicaMeters {
   }
 
   /** What groups and shards both have. */
-  private static <T> void addProgress(MetricFamilies<T> all, String of, Function<T, ReplicaState> state) {
+  private static <T> void addProgress(
+      MetricFamilies<T> all, String of, Function<T, ReplicaState> state) {
     for (ReplicaState.Role role : ReplicaState.Role.values()) {
       all.with("role", role).flag(of + "role", now -> state.apply(now).role() == role);
     }

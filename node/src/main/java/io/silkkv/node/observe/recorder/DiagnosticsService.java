@@ -14,8 +14,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
- * {@code silkkv.v1.Diagnostics}: answers from the node's {@link FlightRecorder}. Files are read on a
- * worker of the control loop, so a stalled disk holds up nothing else. Thread-safe.
+ * {@code silkkv.v1.Diagnostics}: answers from the node's {@link FlightRecorder}. Files are read on
+ * a worker of the control loop, so a stalled disk holds up nothing else. Thread-safe.
  */
 public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBase {
   /** Requests that wait for the files, which are read for one at a time. */

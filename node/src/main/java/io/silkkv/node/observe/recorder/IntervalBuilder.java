@@ -27,8 +27,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an {@link Interval} of a node's samples every two seconds, for its {@link FlightRecorder}. The
- * files are written on a worker of the control loop, so a stalled disk holds up nothing else.
+ * Makes an {@link Interval} of a node's samples every two seconds, for its {@link FlightRecorder}.
+ * The files are written on a worker of the control loop, so a stalled disk holds up nothing else.
  * Thread-safe.
  */
 public final class IntervalBuilder {
@@ -182,16 +182,15 @@ public final class IntervalBuilder {
       IntervalStatistic.CPU_USED.set(interval, used / 1e9 / seconds);
       IntervalStatistic.CPU_LIMIT.set(interval, now.cpu().limit());
     }
-    ProcessPauses.Within pauses = calls.waits().pauses().within(before.nanos(), now.nanos(), now.nanos());
+    ProcessPauses.Within pauses =
+        calls.waits().pauses().within(before.nanos(), now.nanos(), now.nanos());
     IntervalStatistic.CPU_WAIT.set(interval, pauses.cpuNanos() / 1e9 / seconds);
     IntervalStatistic.GC.set(interval, pauses.gcNanos() / 1e9 / seconds);
     IntervalStatistic.LONGEST_CPU_WAIT.set(interval, pauses.longestCpuNanos() / 1e9);
     IntervalStatistic.LONGEST_GC.set(interval, pauses.longestGcNanos() / 1e9);
   }
 
-  /**
-   * Of a value that is 0 while it is not known.
-   */
+  /** Of a value that is 0 while it is not known. */
   private static double known(long statistic) {
     return statistic == 0 ? Double.NaN : (double) statistic;
   }

@@ -1,6 +1,4 @@
-/**
- * Records a node's statistics, events and slow calls, and keeps them on disk.
- */
+/** Records a node's statistics, events and slow calls, and keeps them on disk. */
 @NullMarked
 package io.silkkv.node.observe.recorder;
 

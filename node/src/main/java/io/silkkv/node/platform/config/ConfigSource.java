@@ -180,9 +180,7 @@ final class ConfigSource {
     return given;
   }
 
-  /**
-   * What was gathered, parsed and without what is wrong.
-   */
+  /** What was gathered, parsed and without what is wrong. */
   Values parse() {
     Values values = Values.NONE;
     for (Map.Entry<Setting<?>, Object> each : given.entrySet()) {

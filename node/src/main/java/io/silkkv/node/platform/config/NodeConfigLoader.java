@@ -48,9 +48,7 @@ public final class NodeConfigLoader {
     return config;
   }
 
-  /**
-   * Reads it with the capacity of this JVM, but the given off-heap memory.
-   */
+  /** Reads it with the capacity of this JVM, but the given off-heap memory. */
   public static NodeConfig load(
       Path file, Map<String, String> environment, List<String> overrides, long directBytes) {
     Capacity own = Capacity.ofThisProcess();

@@ -738,9 +738,7 @@ public final class Setting<T> extends Declaration<T> {
     return CATALOG.add(new Setting<>(key, type, defaultText, null, meaning, Audience.USERS));
   }
 
-  /**
-   * Declares a switch that only experiments and benchmarks need.
-   */
+  /** Declares a switch that only experiments and benchmarks need. */
   private static <T> Setting<T> experiment(
       String key, ValueType<T> type, String defaultText, String meaning) {
     return CATALOG.add(new Setting<>(key, type, defaultText, null, meaning, Audience.CONTRIBUTORS));

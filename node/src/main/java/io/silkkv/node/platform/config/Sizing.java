@@ -146,7 +146,8 @@ final class Sizing {
   }
 
   /**
-   * Who turns the optimizing compiler off wants a quick start, and a small heap has no memory to spare.
+   * Who turns the optimizing compiler off wants a quick start, and a small heap has no memory to
+   * spare.
    */
   static int warmUpMillis(Capacity capacity) {
     String topTier =

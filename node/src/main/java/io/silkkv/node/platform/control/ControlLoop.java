@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a node's periodic work as named {@link Reconciler}s. Steps that never wait share one thread.
  * The others borrow a worker, of which there is at most one for each such reconciler and each
- * {@link #serialExecutor}. All periods count from the same moment, so one wake-up serves all that are due.
- * Thread-safe.
+ * {@link #serialExecutor}. All periods count from the same moment, so one wake-up serves all that
+ * are due. Thread-safe.
  */
 public final class ControlLoop implements MeterBinder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
@@ -64,9 +64,7 @@ public final class ControlLoop implements MeterBinder, AutoCloseable {
     return add(new Reconciler(name, step, thread, nanoTime), period, () -> true);
   }
 
-  /**
-   * Like {@link #every}, for a step that may wait for a disk, a lock or another node.
-   */
+  /** Like {@link #every}, for a step that may wait for a disk, a lock or another node. */
   @CanIgnoreReturnValue
   public Reconciler blocking(String name, Duration period, Runnable step) {
     return blocking(name, period, () -> true, step);
@@ -108,9 +106,7 @@ public final class ControlLoop implements MeterBinder, AutoCloseable {
     thread.execute(task);
   }
 
-  /**
-   * Like {@link #execute}, after a delay.
-   */
+  /** Like {@link #execute}, after a delay. */
   public void after(Duration delay, Runnable task) {
     var unused = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
   }

@@ -63,9 +63,7 @@ public final class DiskCalls extends ForwardingFileSystem {
     void run() throws IOException;
   }
 
-  /**
-   * Sized for all threads of a node, so that few share a bin.
-   */
+  /** Sized for all threads of a node, so that few share a bin. */
   private final Set<Call> underWay = ConcurrentHashMap.newKeySet(512);
 
   public DiskCalls(FileSystem files) {

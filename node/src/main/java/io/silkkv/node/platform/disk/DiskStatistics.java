@@ -34,9 +34,7 @@ public record DiskStatistics(
     }
   }
 
-  /**
-   * Before the first poll.
-   */
+  /** Before the first poll. */
   public static final DiskStatistics UNKNOWN = new DiskStatistics(0, 0, 0, false, false, 0, null);
 
   public DiskStatistics asSlow() {

@@ -24,9 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the volume of a directory: how much is free, from once a second to far more often when that is little, because a fast disk fills in a second, and every second how long a small write and a read of an SST file take. A disk that takes no write any more ends the node, also when nobody else writes: it would stand for election, lead, and find out with the first write of a client. A thread of its own does it, so that a disk that hangs holds up nobody who asks.
+ * Polls the volume of a directory: how much is free, from once a second to far more often when that
+ * is little, because a fast disk fills in a second, and every second how long a small write and a
+ * read of an SST file take. A disk that takes no write any more ends the node, also when nobody
+ * else writes: it would stand for election, lead, and find out with the first write of a client. A
+ * thread of its own does it, so that a disk that hangs holds up nobody who asks.
  *
- * <p>A second thread, which never touches the disk, polls each second the calls under way. One that stays for five polls <em>hangs</em>: it is logged, and the volume is slow. After twelve times as long the volume is dead. Time is counted in polls, so a pause of the process or its machine is no hang.
+ * <p>A second thread, which never touches the disk, polls each second the calls under way. One that
+ * stays for five polls <em>hangs</em>: it is logged, and the volume is slow. After twelve times as
+ * long the volume is dead. Time is counted in polls, so a pause of the process or its machine is no
+ * hang.
  *
  * <p>Thread-safe; the lock is a leaf and not held during I/O.
  */
@@ -43,9 +50,7 @@ public final class DiskWatch implements AutoCloseable {
 
   private static final long PROBE_MILLIS = 1_000;
 
-  /**
-   * A volume that cannot fill sooner is only polled when it is probed.
-   */
+  /** A volume that cannot fill sooner is only polled when it is probed. */
   private static final long AMPLE_MILLIS = 10 * PROBE_MILLIS;
 
   /** Entries of that size may be deletes, which get the last bytes of a volume. */
@@ -85,9 +90,7 @@ public final class DiskWatch implements AutoCloseable {
   private volatile LongSupplier expected = () -> 0;
   private volatile Runnable whenChanged = () -> {};
 
-  /**
-   * As of the last poll; written by the thread.
-   */
+  /** As of the last poll; written by the thread. */
   private volatile DiskStatistics seen = DiskStatistics.UNKNOWN;
 
   /** Used by the thread alone, once started. */
@@ -156,9 +159,7 @@ public final class DiskWatch implements AutoCloseable {
         platform);
   }
 
-  /**
-   * For a volume that the node can do without.
-   */
+  /** For a volume that the node can do without. */
   public DiskWatch(
       Mount files,
       Path directory,
@@ -181,9 +182,7 @@ public final class DiskWatch implements AutoCloseable {
     this.callsThread = platform.timer("silkkv-disk-calls");
   }
 
-  /**
-   * Polls the free space once, and then periodically.
-   */
+  /** Polls the free space once, and then periodically. */
   public void start() throws IOException {
     new PeriodicTask("polling disk calls", this::pollCalls)
         .repeat(callsThread, CALLS_MILLIS, CALLS_MILLIS);
@@ -196,9 +195,7 @@ public final class DiskWatch implements AutoCloseable {
     expected = bytes;
   }
 
-  /**
-   * What runs, on the watch's thread, when the volume has become full or has free space again.
-   */
+  /** What runs, on the watch's thread, when the volume has become full or has free space again. */
   public void whenChanged(Runnable task) {
     whenChanged = task;
   }
@@ -309,9 +306,7 @@ public final class DiskWatch implements AutoCloseable {
     }
   }
 
-  /**
-   * Whether there is no space; not even for the probe, perhaps.
-   */
+  /** Whether there is no space; not even for the probe, perhaps. */
   private boolean poll() throws IOException {
     Mount.Usage usage = usage();
     long total = usage.totalBytes();
@@ -382,7 +377,8 @@ public final class DiskWatch implements AutoCloseable {
   }
 
   /**
-   * How many bytes may be written besides what clients write, e.g. received checkpoints: as many as are free without the reserve, as of the last poll. Never waits for the disk.
+   * How many bytes may be written besides what clients write, e.g. received checkpoints: as many as
+   * are free without the reserve, as of the last poll. Never waits for the disk.
    */
   public synchronized long usableBytes() {
     return Math.max(0, last.freeBytes() - expectedBytes - last.reserveBytes());

@@ -1,7 +1,9 @@
 package io.silkkv.node.platform.disk;
 
 /**
- * Whether a volume has space for new data. Below the reserve it has none, until a half more than the reserve is free again: what compaction frees would otherwise be filled at once, again and again. Pure; not thread-safe.
+ * Whether a volume has space for new data. Below the reserve it has none, until a half more than
+ * the reserve is free again: what compaction frees would otherwise be filled at once, again and
+ * again. Pure; not thread-safe.
  */
 final class FreeSpace {
   /** Most that is kept free without a setting. */
@@ -24,9 +26,7 @@ final class FreeSpace {
     return configuredReserve >= 0 ? configuredReserve : Math.min(MAX_BYTES, totalBytes / SHARE);
   }
 
-  /**
-   * Takes note of what is free now; whether there is no space.
-   */
+  /** Takes note of what is free now; whether there is no space. */
   boolean isFull(long freeBytes, long totalBytes) {
     long reserve = reserve(totalBytes);
     full = full ? freeBytes < reserve + reserve / 2 : freeBytes < reserve;

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The volumes of a node as one. It is full when the data directory or the logs are: tables go to the data directory's last free space only when no other volume has more. It is slow when any is. Thread-safe.
+ * The volumes of a node as one. It is full when the data directory or the logs are: tables go to
+ * the data directory's last free space only when no other volume has more. It is slow when any is.
+ * Thread-safe.
  *
  * @param logs the same as {@code data}, unless the logs have a directory of their own
  * @param volumes all that hold tables, the data directory first; empty when there is only that
@@ -20,9 +22,7 @@ public record NodeDisks(DiskWatch data, DiskWatch logs, List<WatchedVolume> volu
     return data.usableBytes() + further().mapToLong(DiskWatch::usableBytes).sum();
   }
 
-  /**
-   * What of the memtables no further volume has space for. Never waits.
-   */
+  /** What of the memtables no further volume has space for. Never waits. */
   public long leftForData(long unflushedBytes) {
     return Math.max(0, unflushedBytes - further().mapToLong(DiskWatch::usableBytes).sum());
   }
@@ -38,9 +38,7 @@ public record NodeDisks(DiskWatch data, DiskWatch logs, List<WatchedVolume> volu
         first.full());
   }
 
-  /**
-   * What runs when the node may have become full, or has free space again.
-   */
+  /** What runs when the node may have become full, or has free space again. */
   public void whenChanged(Runnable task) {
     data.whenChanged(task);
     logs.whenChanged(task);

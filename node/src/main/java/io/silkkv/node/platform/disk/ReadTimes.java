@@ -16,9 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
  * <p>Pure: time comes with each call, in nanoseconds. Thread-safe; a read takes no lock.
  */
 public final class ReadTimes {
-  /**
-   * Any healthy disk ends a read at least this often while it has some to do.
-   */
+  /** Any healthy disk ends a read at least this often while it has some to do. */
   static final long HEALTHY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** A longer read is several requests to the volume, one after the other. */
@@ -36,11 +34,13 @@ public final class ReadTimes {
   private static final int DISK_PROBES = 16;
 
   /**
-   * The reads of some time. Each is weighted by its duration, so hits in the page cache hide no slow read.
+   * The reads of some time. Each is weighted by its duration, so hits in the page cache hide no
+   * slow read.
    *
    * @param nanos the delay of those that ended or are stuck; 0 without any
    * @param probeNanos that of the latest probe of an SST file; below 0 without such a file
-   * @param crowded the volume served as many as a healthy disk does, and far more quickly when few were under way
+   * @param crowded the volume served as many as a healthy disk does, and far more quickly when few
+   *     were under way
    * @param allWaited even the quickest took half as long
    * @param diskProbesWaited the same delay has lately met the disk probe, which has its own file
    */

@@ -60,7 +60,8 @@ public final class TableReads {
   }
 
   /**
-   * Reads a random block of the next file. A file that was slow comes first for as long as it is, or a node with a few bad files would seem healthy once it has no clients. For one thread.
+   * Reads a random block of the next file. A file that was slow comes first for as long as it is,
+   * or a node with a few bad files would seem healthy once it has no clients. For one thread.
    */
   public void probe() {
     TimedFile file = next();

@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts of times in fixed buckets, so that the histograms of several nodes can be added up. Recording allocates nothing. Thread-safe.
+ * Counts of times in fixed buckets, so that the histograms of several nodes can be added up.
+ * Recording allocates nothing. Thread-safe.
  */
 public final class LatencyHistogram {
   private static final double[] STEPS = {1, 1.5, 2, 3, 5, 7};

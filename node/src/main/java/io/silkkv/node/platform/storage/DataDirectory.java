@@ -221,7 +221,8 @@ public final class DataDirectory implements MeasuredDirectory {
   synchronized void setSpread(boolean spread) throws IOException {
     if (spread != isSpread()) {
       String text =
-          identity.format(spread) + (DirectoryOwnership.hasServed(fileSystem, root) ? NodeIdentity.SERVED : "");
+          identity.format(spread)
+              + (DirectoryOwnership.hasServed(fileSystem, root) ? NodeIdentity.SERVED : "");
       replace(fileSystem, root, IDENTITY_FILE, text.getBytes(StandardCharsets.UTF_8));
     }
   }

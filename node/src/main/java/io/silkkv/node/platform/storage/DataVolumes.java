@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
  * The locked volumes that hold a node's tables besides its data directory; mostly none.
  *
  * <p>The data directory lists them ({@link VolumeList}), so one that is not mounted is never taken
- * for an empty one. While it has references to tables, its {@link NodeIdentity} has a format that older
- * releases refuse. The list is written before that begins and deleted after it ends. Thread-safe.
+ * for an empty one. While it has references to tables, its {@link NodeIdentity} has a format that
+ * older releases refuse. The list is written before that begins and deleted after it ends.
+ * Thread-safe.
  */
 public final class DataVolumes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataVolumes.class);

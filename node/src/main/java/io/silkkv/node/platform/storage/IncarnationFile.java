@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * To which incarnation of its cluster a data directory belongs, and what its node has said to the other founders. It is durable before the node opens its first Raft group.
+ * To which incarnation of its cluster a data directory belongs, and what its node has said to the
+ * other founders. It is durable before the node opens its first Raft group.
  *
  * <pre>
  * silkkv-founding 2
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * started GROUP,GROUP
  * </pre>
  *
- * A line without a value is absent. Format 1 has ballots in the place of the ticket and the proposals; they are ignored.
+ * A line without a value is absent. Format 1 has ballots in the place of the ticket and the
+ * proposals; they are ignored.
  *
  * @param ticket tells this directory from any other that the node has had, or will have
  * @param proposals the incarnation ids to which the node has agreed, oldest first
@@ -94,25 +96,19 @@ public record IncarnationFile(
     return line(name, values.isEmpty() ? null : text);
   }
 
-  /**
-   * A copy with a ticket.
-   */
+  /** A copy with a ticket. */
   public IncarnationFile holding(UUID newTicket) {
     return new IncarnationFile(newTicket, proposals, id, started);
   }
 
-  /**
-   * A copy with this as its latest proposal.
-   */
+  /** A copy with this as its latest proposal. */
   public IncarnationFile proposing(UUID proposal) {
     Stream<UUID> others = proposals.stream().filter(each -> !each.equals(proposal));
     return new IncarnationFile(
         ticket, Stream.concat(others, Stream.of(proposal)).toList(), id, started);
   }
 
-  /**
-   * A copy with the incarnation id.
-   */
+  /** A copy with the incarnation id. */
   public IncarnationFile belongingTo(UUID incarnationId, Set<Long> startedGroups) {
     return new IncarnationFile(ticket, proposals, incarnationId, Set.copyOf(startedGroups));
   }

@@ -37,7 +37,8 @@ final class TableDirectory implements MeasuredDirectory {
   public @Nullable VolumeMeasurement readVolume() throws IOException {
     Path file = root.resolve(DataDirectory.VOLUME_FILE);
     return files.exists(file)
-        ? VolumeMeasurement.parse(new String(DataDirectory.read(files, file), StandardCharsets.UTF_8))
+        ? VolumeMeasurement.parse(
+            new String(DataDirectory.read(files, file), StandardCharsets.UTF_8))
         : null;
   }
 

@@ -10,7 +10,8 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * The measured bandwidth and IOPS of a volume, and the identity of that volume. Stored as text lines, so that a person can read and change it; rates are bytes per second:
+ * The measured bandwidth and IOPS of a volume, and the identity of that volume. Stored as text
+ * lines, so that a person can read and change it; rates are bytes per second:
  *
  * <pre>
  * silkkv-volume 1
@@ -22,7 +23,8 @@ import java.util.Map;
  * iops NUMBER         optional
  * </pre>
  *
- * @param device name, type of the file system and size in bytes: when they differ, the data was moved to another volume and must be measured again
+ * @param device name, type of the file system and size in bytes: when they differ, the data was
+ *     moved to another volume and must be measured again
  * @param measuredAt when
  * @param result what was found
  */

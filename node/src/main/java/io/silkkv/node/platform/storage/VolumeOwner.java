@@ -35,7 +35,8 @@ record VolumeOwner(UUID clusterId, String nodeId, UUID token, Path data) {
     if (!files.exists(file)) {
       return null;
     }
-    var fields = FieldLines.parse(new String(DataDirectory.read(files, file), StandardCharsets.UTF_8));
+    var fields =
+        FieldLines.parse(new String(DataDirectory.read(files, file), StandardCharsets.UTF_8));
     if (!"1".equals(fields.get(MAGIC))) {
       throw new IOException(file + " does not begin with '" + MAGIC + " 1'");
     }

@@ -58,7 +58,8 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
     /** What a cluster that this node founds keeps in its meta shard: with TLS, enabled rules. */
     public Map<ByteString, ByteString> firstRecords() {
       return tls == TlsMode.REQUIRE
-          ? RulesStore.records(AccessPolicy.INITIAL.toBuilder().setVersion(1).setEnabled(true).build())
+          ? RulesStore.records(
+              AccessPolicy.INITIAL.toBuilder().setVersion(1).setEnabled(true).build())
           : Map.of();
     }
 
@@ -68,7 +69,8 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
      * @throws ConfigException when they would open a protected cluster
      */
     public void checkAgainst(DataDirectory directory) throws IOException {
-      checkAgainst(Objects.requireNonNullElse(new RulesFile(directory).read(), AccessPolicy.INITIAL));
+      checkAgainst(
+          Objects.requireNonNullElse(new RulesFile(directory).read(), AccessPolicy.INITIAL));
     }
 
     void checkAgainst(AccessRules rules) {
@@ -172,7 +174,8 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
     if (permission != Permission.ADMIN) {
       return Contexts.interceptCall(context, call, headers, next);
     }
-    AdminCall<Q, R> admin = new AdminCall<>(call, caller, Permission.isAudited(method) ? audit : null);
+    AdminCall<Q, R> admin =
+        new AdminCall<>(call, caller, Permission.isAudited(method) ? audit : null);
     return admin.listen(Contexts.interceptCall(context, admin, headers, next));
   }
 

@@ -6,9 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * The permission that a gRPC method or an HTTP route needs of its caller.
- */
+/** The permission that a gRPC method or an HTTP route needs of its caller. */
 enum Permission {
   PUBLIC,
   /** Any user. The keys of a call are checked besides. */

@@ -57,7 +57,8 @@ final class PolicyCache {
     // Access control needs TLS, so a node without it has nothing to wait for.
     boolean tls = options.tls() != TlsMode.OFF;
     boolean enforced = options.enforce() || (saved == null ? tls : saved.getEnabled());
-    this.policy = new AccessPolicy(saved == null ? AccessPolicy.INITIAL : saved, enforced, !tls && !enforced);
+    this.policy =
+        new AccessPolicy(saved == null ? AccessPolicy.INITIAL : saved, enforced, !tls && !enforced);
     this.serialExecutor = loop.serialExecutor();
     this.follower = new MetaFollower(PERIOD, () -> policy.confirmed(), this::read, loop);
   }
@@ -96,7 +97,9 @@ final class PolicyCache {
         .thenCompose(
             news ->
                 news
-                    ? store.read(serialExecutor).thenAcceptAsync(rules -> take(known, rules), serialExecutor)
+                    ? store
+                        .read(serialExecutor)
+                        .thenAcceptAsync(rules -> take(known, rules), serialExecutor)
                     : CompletableFuture.completedFuture(null))
         .thenRun(() -> readNanos = nanoTime.getAsLong());
   }

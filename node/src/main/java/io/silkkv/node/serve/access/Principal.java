@@ -23,7 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authenticated identity behind one gRPC call or HTTP request, and the checks of its permissions. Each check uses the current policy, so a revocation reaches open streams. Refusals are audited. Thread-safe.
+ * The authenticated identity behind one gRPC call or HTTP request, and the checks of its
+ * permissions. Each check uses the current policy, so a revocation reaches open streams. Refusals
+ * are audited. Thread-safe.
  */
 public final class Principal {
   static final Context.Key<Principal> CURRENT = Context.key("silkkv-caller");
@@ -46,7 +48,8 @@ public final class Principal {
    * @param user null when they are not valid
    * @param expiresMillis 0 for never
    */
-  private record Identity(AccessPolicy policy, String name, @Nullable User user, long expiresMillis) {}
+  private record Identity(
+      AccessPolicy policy, String name, @Nullable User user, long expiresMillis) {}
 
   private final Checks checks;
   private final String call;
@@ -101,7 +104,8 @@ public final class Principal {
   public boolean isAdmin() {
     Identity identity = identity();
     User user = validUser(identity);
-    boolean allowed = isUnrestricted(identity) || (user != null && user.lacks(Permission.ADMIN) == null);
+    boolean allowed =
+        isUnrestricted(identity) || (user != null && user.lacks(Permission.ADMIN) == null);
     return isNode() || (identity.policy().confirmed() && allowed);
   }
 

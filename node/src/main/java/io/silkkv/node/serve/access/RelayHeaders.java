@@ -8,7 +8,8 @@ import io.silkkv.router.names.Addressee;
 import java.util.Objects;
 
 /**
- * The headers of a call that one node passes on to another. It is only for the audit log, and grants nothing. What does not apply is empty.
+ * The headers of a call that one node passes on to another. It is only for the audit log, and
+ * grants nothing. What does not apply is empty.
  *
  * @param target at the relay: the node that the call is for
  * @param relay at the target: the node that has passed the call on

@@ -9,7 +9,9 @@ import io.silkkv.v1.RoleLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rate limit of one role at this node: a token bucket for calls and one for bytes, each of which holds a second's worth. A call passes while neither is empty. Its bytes may leave a debt, because those of a reply are known only afterwards.
+ * The rate limit of one role at this node: a token bucket for calls and one for bytes, each of
+ * which holds a second's worth. A call passes while neither is empty. Its bytes may leave a debt,
+ * because those of a reply are known only afterwards.
  *
  * <p>Thread-safe. The lock is a leaf.
  */
@@ -22,9 +24,7 @@ final class RoleRateLimiter {
   private final String role;
   private final RoleLimits limits;
 
-  /**
-   * Null in a limiter that is itself for renewals.
-   */
+  /** Null in a limiter that is itself for renewals. */
   private final @Nullable RoleRateLimiter renewals;
 
   @GuardedBy("this")

@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Applies a change of users, roles or tokens to the access rules. A wrong change throws IllegalArgumentException.
+ * Applies a change of users, roles or tokens to the access rules. A wrong change throws
+ * IllegalArgumentException.
  */
 final class RuleChanges {
   private static final int MAX_BYTES = 512 << 10;
@@ -210,9 +211,7 @@ final class RuleChanges {
     }
   }
 
-  /**
-   * All rules are checked, because a merge can bring anything.
-   */
+  /** All rules are checked, because a merge can bring anything. */
   private AccessRules checked() {
     AccessRules next = rules.build();
     require(
@@ -233,7 +232,8 @@ final class RuleChanges {
             (id, token) -> {
               requireUser(token.getUser());
               require(
-                  Token.ID.matcher(id).matches() && token.getSha256().size() == ThreadLocalSha256.BYTES,
+                  Token.ID.matcher(id).matches()
+                      && token.getSha256().size() == ThreadLocalSha256.BYTES,
                   "token %s is malformed",
                   id);
             });

@@ -25,7 +25,8 @@ record RulesFile(DataDirectory directory) {
     if (stored == null) {
       return null;
     }
-    ByteString rules = ByteString.copyFrom(stored).substring(Math.min(ThreadLocalSha256.BYTES, stored.length));
+    ByteString rules =
+        ByteString.copyFrom(stored).substring(Math.min(ThreadLocalSha256.BYTES, stored.length));
     if (!Arrays.equals(stored, withChecksum(rules))) {
       throw new DataDirectoryException(
           DataDirectoryException.Kind.CORRUPT,

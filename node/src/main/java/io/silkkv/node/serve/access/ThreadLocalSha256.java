@@ -8,7 +8,8 @@ import java.security.NoSuchAlgorithmException;
 final class ThreadLocalSha256 {
   static final int BYTES = 32;
 
-  private static final ThreadLocal<MessageDigest> DIGEST = ThreadLocal.withInitial(ThreadLocalSha256::create);
+  private static final ThreadLocal<MessageDigest> DIGEST =
+      ThreadLocal.withInitial(ThreadLocalSha256::create);
 
   private ThreadLocalSha256() {}
 

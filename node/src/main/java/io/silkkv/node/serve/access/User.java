@@ -59,9 +59,7 @@ record User(
     return new KeyRanges(grants.stream().filter(which).map(PrefixGrant::getPrefix).toList());
   }
 
-  /**
-   * The permission that it lacks, in words; null when it has it.
-   */
+  /** The permission that it lacks, in words; null when it has it. */
   @Nullable String lacks(Permission permission) {
     return switch (permission) {
       case PUBLIC, USER -> null;
@@ -76,9 +74,7 @@ record User(
     return !readable.isEmpty() || !writable.isEmpty();
   }
 
-  /**
-   * The first permission that it lacks for a call, in words; null when it has all.
-   */
+  /** The first permission that it lacks for a call, in words; null when it has all. */
   @Nullable String lacks(StreamCall call) {
     String lacking = forKeys(call);
     // The refusal of a call without keys, for its old epoch, would show boundaries.

@@ -19,7 +19,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's part of one consistent cut of a backup: the writes that it holds, and the shards that it has pinned. Thread-safe; no file I/O under its monitor.
+ * This node's part of one consistent cut of a backup: the writes that it holds, and the shards that
+ * it has pinned. Thread-safe; no file I/O under its monitor.
  */
 final class BackupCut implements AutoCloseable {
   private final LongFunction<@Nullable ShardReplica> replicas;

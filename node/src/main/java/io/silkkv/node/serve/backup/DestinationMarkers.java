@@ -49,7 +49,8 @@ record DestinationMarkers(MetaStore meta) {
     List<PlacedMarker> others = parse(stored).stream().filter(it -> !it.equals(marker)).toList();
     PlacedMarkers next =
         PlacedMarkers.newBuilder()
-            .addAllMarkers(others.subList(Math.max(0, others.size() + 1 - MAX_MARKERS), others.size()))
+            .addAllMarkers(
+                others.subList(Math.max(0, others.size() + 1 - MAX_MARKERS), others.size()))
             .addMarkers(marker)
             .build();
     return meta.replace(KEY, stored, next);

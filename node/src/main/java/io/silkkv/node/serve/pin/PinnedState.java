@@ -23,9 +23,7 @@ public final class PinnedState extends LeasedView {
   private final long loggedBefore;
   private final ReadView view;
 
-  /**
-   * The latest TTL clock that a validation has found.
-   */
+  /** The latest TTL clock that a validation has found. */
   private final AtomicLong lookedClock = new AtomicLong();
 
   /**

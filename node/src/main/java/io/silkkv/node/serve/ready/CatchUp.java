@@ -24,9 +24,15 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Whether the node's groups have caught up since its start: each must have applied what its leader had committed a moment ago, and have all its shards. Once caught up, a group stays so unless it has to fetch shards: lag is shown by metrics, and no reason to take the node out of service.
+ * Whether the node's groups have caught up since its start: each must have applied what its leader
+ * had committed a moment ago, and have all its shards. Once caught up, a group stays so unless it
+ * has to fetch shards: lag is shown by metrics, and no reason to take the node out of service.
  *
- * <p>Groups without shards do not count, nor one that has long had no leader. A replica that a running node gains counts only once it has caught up, or while it fetches shards. But a node that starts also waits for its learners in groups that are short of voters, as after a lost disk: whoever takes "all are ready" for "one may stop" would else end their majority. One poll at a time; any may check.
+ * <p>Groups without shards do not count, nor one that has long had no leader. A replica that a
+ * running node gains counts only once it has caught up, or while it fetches shards. But a node that
+ * starts also waits for its learners in groups that are short of voters, as after a lost disk:
+ * whoever takes "all are ready" for "one may stop" would else end their majority. One poll at a
+ * time; any may check.
  */
 public final class CatchUp {
   /** Asks a leader how far its group is committed. */
@@ -97,9 +103,7 @@ public final class CatchUp {
                         .findFirst());
   }
 
-  /**
-   * Whether a poll would find something to do. Never waits.
-   */
+  /** Whether a poll would find something to do. Never waits. */
   boolean isDue() {
     return targets.keySet().stream().anyMatch(number -> replicas.group(number) == null)
         || replicas.groups().stream()
@@ -197,12 +201,14 @@ public final class CatchUp {
       }
       String name = shards.size() == 1 ? "shard " + shards.get(0).shardId() : "group " + number;
       if (votes(map, number) && isOut.test(number)) {
-        checks.add(new HealthReport.Check(name, true, "has no leader; the node serves the other groups"));
+        checks.add(
+            new HealthReport.Check(name, true, "has no leader; the node serves the other groups"));
       } else if (votes(map, number) && !isNewReplica(number)) {
         checks.add(check(name, number));
       } else if (!started && isMissedIn(planned.replicas())) {
         checks.add(
-            new HealthReport.Check(name, false, "is short of voters, and this one has no vote yet"));
+            new HealthReport.Check(
+                name, false, "is short of voters, and this one has no vote yet"));
       }
     }
     return checks;
@@ -229,7 +235,8 @@ public final class CatchUp {
       return new HealthReport.Check(name, true, "applied up to " + group.state().appliedIndex());
     }
     String lack = lack(group);
-    return new HealthReport.Check(name, false, lack.isEmpty() ? "compares itself with its leader" : lack);
+    return new HealthReport.Check(
+        name, false, lack.isEmpty() ? "compares itself with its leader" : lack);
   }
 
   /** What a group still waits for; empty when nothing. */

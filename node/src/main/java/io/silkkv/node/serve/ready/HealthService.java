@@ -22,7 +22,8 @@ public final class HealthService implements BindableService {
   }
 
   /**
-   * Asks the node, and tells a change to those who watch. One poll at a time, so that no older answer replaces a newer one.
+   * Asks the node, and tells a change to those who watch. One poll at a time, so that no older
+   * answer replaces a newer one.
    */
   @CanIgnoreReturnValue
   public synchronized HealthReport poll() {
@@ -33,9 +34,7 @@ public final class HealthService implements BindableService {
     return health;
   }
 
-  /**
-   * Each call begins with a poll, as one of /readyz does.
-   */
+  /** Each call begins with a poll, as one of /readyz does. */
   @Override
   public ServerServiceDefinition bindService() {
     return ServerInterceptors.intercept(

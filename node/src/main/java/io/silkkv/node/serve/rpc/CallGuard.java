@@ -38,7 +38,8 @@ record CallGuard(@Nullable Principal caller, PinnedViews views) {
     return priority == Priority.RENEWAL ? caller.admitRenewal(call) : caller.admit(call);
   }
 
-  private @Nullable ErrorDetail foreignView(Principal asking, StreamCall call, RequestHeader header) {
+  private @Nullable ErrorDetail foreignView(
+      Principal asking, StreamCall call, RequestHeader header) {
     long view = StreamCalls.view(call).getId();
     if (view == 0) {
       return null;

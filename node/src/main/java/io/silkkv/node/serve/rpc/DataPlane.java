@@ -296,9 +296,7 @@ public final class DataPlane implements AutoCloseable {
     return reads.keepsUp(replica);
   }
 
-  /**
-   * A leader or a shard set has changed: calls that wait for one go on. Returns at once.
-   */
+  /** A leader or a shard set has changed: calls that wait for one go on. Returns at once. */
   public void wakeCalls() {
     retries.wake();
   }
@@ -368,9 +366,7 @@ public final class DataPlane implements AutoCloseable {
     return loads;
   }
 
-  /**
-   * The calls that yield to others.
-   */
+  /** The calls that yield to others. */
   public BackgroundCalls background() {
     return background;
   }
@@ -441,7 +437,8 @@ public final class DataPlane implements AutoCloseable {
     if (!mayReadMeta.getAsBoolean()) {
       return CompletableFuture.failedFuture(
           KvErrors.toStatus(
-              KvErrors.refused(Reason.UNAVAILABLE, "node " + nodeId + " has no incarnation id yet")));
+              KvErrors.refused(
+                  Reason.UNAVAILABLE, "node " + nodeId + " has no incarnation id yet")));
     }
     return readMeta(key, this::dispatch)
         .exceptionallyCompose(failure -> readMeta(key, forwarder::forwardToAnother));

@@ -22,7 +22,8 @@ record ReplyMemory(Account account, Executor loop, CallCounters counters, CallGu
   record Reserved(StreamReply reply, Account.Reservation memory) {}
 
   /**
-   * Counts the answer of a call and reserves for it. Values that have no reservation yet, such as those from another node, are replaced by OVERLOADED when there is no memory for them.
+   * Counts the answer of a call and reserves for it. Values that have no reservation yet, such as
+   * those from another node, are replaced by OVERLOADED when there is no memory for them.
    */
   Reserved reserve(PendingCall call, StreamReply.Builder answer) {
     Account.Reservation memory = account.open();

@@ -37,7 +37,8 @@ import java.util.stream.IntStream;
 
 /**
  * Brings attempts to their end, for their coordinator or in its place. Any number of nodes may do
- * so for one attempt at a time. What fails here, the {@link IntentResolver} tries again. Thread-safe.
+ * so for one attempt at a time. What fails here, the {@link IntentResolver} tries again.
+ * Thread-safe.
  */
 final class Decisions {
   /** A step that got no result is sent again so often, because its leader may be silent. */
@@ -45,9 +46,7 @@ final class Decisions {
 
   private static final int SENDS = 10;
 
-  /**
-   * Commit markers hold up nobody, so many of them share a command.
-   */
+  /** Commit markers hold up nobody, so many of them share a command. */
   private static final Duration FORGET_AFTER = Duration.ofMillis(50);
 
   private static final int FORGOTTEN_AT_ONCE = 1024;
@@ -71,9 +70,7 @@ final class Decisions {
    */
   record SecondPhase(List<Ended> ends, boolean isEverywhere) {
 
-    /**
-     * False also when some shard has dropped its commit marker, and its versions with it.
-     */
+    /** False also when some shard has dropped its commit marker, and its versions with it. */
     boolean hasAllVersions() {
       return isEverywhere && ends.stream().allMatch(end -> end.versions() != null);
     }
@@ -159,7 +156,8 @@ final class Decisions {
    *
    * @return the root's vote, or its error
    */
-  CompletableFuture<Answer> inquireAtRoot(TransactionAttempt attempt, PartSpan root, List<PartSpan> own) {
+  CompletableFuture<Answer> inquireAtRoot(
+      TransactionAttempt attempt, PartSpan root, List<PartSpan> own) {
     return sendWithRetries(new Inquire(attempt, 0, root.first()))
         .thenApplyAsync(
             vote -> {
@@ -172,7 +170,8 @@ final class Decisions {
   }
 
   /**
-   * Has all shards write what they have prepared. Their commit markers stay until {@link #dropMarkers}.
+   * Has all shards write what they have prepared. Their commit markers stay until {@link
+   * #dropMarkers}.
    */
   CompletableFuture<SecondPhase> commit(Commit decision, List<PartSpan> spans) {
     return tell(
@@ -190,7 +189,8 @@ final class Decisions {
   }
 
   /**
-   * Drops the commit markers of a commit, if every shard has it: without them its parts would say no. They also hold the versions, so those go into the session first.
+   * Drops the commit markers of a commit, if every shard has it: without them its parts would say
+   * no. They also hold the versions, so those go into the session first.
    */
   void dropMarkers(TransactionAttempt attempt, List<PartSpan> spans, SecondPhase written) {
     if (!written.isEverywhere()) {
@@ -294,9 +294,7 @@ final class Decisions {
         .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
   }
 
-  /**
-   * A commit marker that this misses, as after a split, is left to the {@link IntentResolver}.
-   */
+  /** A commit marker that this misses, as after a split, is left to the {@link IntentResolver}. */
   private void forget(TransactionAttempt attempt, List<PartSpan> spans) {
     ShardMap now = map.get();
     boolean first;

@@ -24,7 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Resolves the intents of attempts that linger in the shards which this node leads. Their coordinator may be dead, or only slow. Confined to the thread of the control loop.
+ * Resolves the intents of attempts that linger in the shards which this node leads. Their
+ * coordinator may be dead, or only slow. Confined to the thread of the control loop.
  */
 final class IntentResolver {
   static final Duration PERIOD = Duration.ofMillis(100);
@@ -32,7 +33,8 @@ final class IntentResolver {
   private static final long LOCK_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /**
-   * For commit markers, which hold up nobody, for attempts whose coordinator is known to live, and for large intents, whose further parts take long to arrive.
+   * For commit markers, which hold up nobody, for attempts whose coordinator is known to live, and
+   * for large intents, whose further parts take long to arrive.
    */
   private static final long LONG_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -174,7 +176,8 @@ final class IntentResolver {
   }
 
   /**
-   * A coordinator that is only slow finds the versions of a call without a session nowhere but in the commit markers. So those are left to the next try.
+   * A coordinator that is only slow finds the versions of a call without a session nowhere but in
+   * the commit markers. So those are left to the next try.
    */
   private void commit(Leftover left, Prepared yes) {
     List<PartSpan> spans = left.guide().spans();

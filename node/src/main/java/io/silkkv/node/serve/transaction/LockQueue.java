@@ -119,9 +119,7 @@ public final class LockQueue {
     return new Turn(replica, place, prepare, nanosLeft, propose).begin();
   }
 
-  /**
-   * Proposes an ingest that arrives now, as soon as its keys are free.
-   */
+  /** Proposes an ingest that arrives now, as soon as its keys are free. */
   public CompletableFuture<Outcome> inTurn(
       Replica replica,
       Access ingest,
@@ -165,7 +163,10 @@ public final class LockQueue {
 
     CompletableFuture<Outcome> begin() {
       if (place.takesLocks() && place.hasTooManyRivals()) {
-        refuse(", and " + ShardLockQueues.MAX_RIVALS + " transactions wait already, which is the limit");
+        refuse(
+            ", and "
+                + ShardLockQueues.MAX_RIVALS
+                + " transactions wait already, which is the limit");
         return outcome;
       }
       place.enter();

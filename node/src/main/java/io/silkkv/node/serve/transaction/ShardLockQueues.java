@@ -16,15 +16,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that wait for locks, in one queue for each shard. A queue is ordered by the age of the calls, so a transaction has the same rank in all its shards and attempts, and none starves. Prepares yield to older writes of their keys; plain writes take no locks, and yield to nobody. Thread-safe.
+ * The writes that wait for locks, in one queue for each shard. A queue is ordered by the age of the
+ * calls, so a transaction has the same rank in all its shards and attempts, and none starves.
+ * Prepares yield to older writes of their keys; plain writes take no locks, and yield to nobody.
+ * Thread-safe.
  */
 final class ShardLockQueues {
   /** The most prepares that may wait for the same keys. Other writes go all at once. */
   static final int MAX_RIVALS = 256;
 
-  /**
-   * With {@link #MAX_KEYS}, it bounds the time that an event loop takes to walk a queue.
-   */
+  /** With {@link #MAX_KEYS}, it bounds the time that an event loop takes to walk a queue. */
   private static final int MAX_PLACES = 1024;
 
   private static final int MAX_KEYS = 16_384;
@@ -35,9 +36,7 @@ final class ShardLockQueues {
               ? Long.compare(one.number, other.number)
               : Long.signum(one.beganNanos - other.beganNanos);
 
-  /**
-   * By shard. No queue is empty.
-   */
+  /** By shard. No queue is empty. */
   private final ConcurrentMap<Long, Queue> queues = new ConcurrentHashMap<>();
 
   private final AtomicLong lastNumber = new AtomicLong();
@@ -52,16 +51,12 @@ final class ShardLockQueues {
     return !queues.containsKey(shardId);
   }
 
-  /**
-   * The place of a write that takes no locks; not yet in the queue.
-   */
+  /** The place of a write that takes no locks; not yet in the queue. */
   Place placeOf(long shardId, Access write, long beganNanos) {
     return new Place(shardId, write, beganNanos, false, other -> false, other -> false);
   }
 
-  /**
-   * The place of a prepare; not yet in the queue.
-   */
+  /** The place of a prepare; not yet in the queue. */
   Place placeOf(long shardId, Command prepare, long beganNanos) {
     Access access = Access.of(prepare);
     List<Access.Keys> mustNotChange =
@@ -78,9 +73,7 @@ final class ShardLockQueues {
         new Access(mustNotChange).wouldBlock());
   }
 
-  /**
-   * One write's rank in the queue of its shard.
-   */
+  /** One write's rank in the queue of its shard. */
   final class Place {
     private final long number = lastNumber.incrementAndGet();
     private final long shardId;
@@ -90,7 +83,9 @@ final class ShardLockQueues {
     private final Predicate<Access> yieldsTo;
 
     /**
-     * The writes that would make a condition of this one fail. It follows them into the log without waiting for their result: a queue of outdated read-modify-writes then fails in one log entry, instead of one each.
+     * The writes that would make a condition of this one fail. It follows them into the log without
+     * waiting for their result: a queue of outdated read-modify-writes then fails in one log entry,
+     * instead of one each.
      */
     private final Predicate<Access> failsAfter;
 
@@ -131,9 +126,7 @@ final class ShardLockQueues {
           >= MAX_RIVALS;
     }
 
-    /**
-     * Joins the queue, unless that is full. Without a place it still yields, but is overtaken.
-     */
+    /** Joins the queue, unless that is full. Without a place it still yields, but is overtaken. */
     void enter() {
       queues.compute(
           shardId,

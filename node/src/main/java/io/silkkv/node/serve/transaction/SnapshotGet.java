@@ -123,7 +123,8 @@ final class SnapshotGet {
 
   private static boolean owns(Replica replica, List<ByteString> some) {
     Slice end = replica.end();
-    return end == null || some.stream().allMatch(key -> TransactionPlan.slice(key).compareTo(end) < 0);
+    return end == null
+        || some.stream().allMatch(key -> TransactionPlan.slice(key).compareTo(end) < 0);
   }
 
   private @Nullable Long sequence(long shardId) {

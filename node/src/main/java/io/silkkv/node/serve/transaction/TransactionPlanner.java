@@ -83,13 +83,15 @@ final class TransactionPlanner {
     boolean exact = !request.getSkipVersions() && FeatureLevel.isCurrent(map);
     return planner.spareBytes < 0
         ? null
-        : planner.plan(new TransactionPlan.Options(writes, session, TransactionPlan.slice(homeKey), exact));
+        : planner.plan(
+            new TransactionPlan.Options(writes, session, TransactionPlan.slice(homeKey), exact));
   }
 
   static TransactionPlan ofReads(ShardMap map, List<ByteString> keys) {
     TransactionPlanner planner = new TransactionPlanner(map, Collections.emptyNavigableSet());
     keys.stream().distinct().forEach(key -> planner.of(key).reads.add(TransactionPlan.slice(key)));
-    return planner.plan(new TransactionPlan.Options(false, null, TransactionPlan.slice(keys.get(0)), false));
+    return planner.plan(
+        new TransactionPlan.Options(false, null, TransactionPlan.slice(keys.get(0)), false));
   }
 
   /** The keys at which a further part of the same shard begins. */

@@ -81,7 +81,9 @@ public final class Transactions {
           replicas.withIntents().stream().filter(each -> !each.leads()).forEach(proveCurrent);
         });
     loop.every(
-        "transactions", IntentResolver.PERIOD, new IntentResolver(this, replicas, loop.nanoTime())::step);
+        "transactions",
+        IntentResolver.PERIOD,
+        new IntentResolver(this, replicas, loop.nanoTime())::step);
   }
 
   /** Whether a batch is so large that it needs two phases even within one shard. */
@@ -115,9 +117,7 @@ public final class Transactions {
         : run(calls, map, plan, null);
   }
 
-  /**
-   * Coordinates a snapshot get of at least one key.
-   */
+  /** Coordinates a snapshot get of at least one key. */
   public CompletableFuture<Answer> snapshotGet(
       Calls.ForClient calls, ShardMap map, List<ByteString> keys) {
     SnapshotGet get = new SnapshotGet(calls, map, replicas, keys);

@@ -57,14 +57,14 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>At first all parts are asked at once, and a lock is a no. Later attempts begin with the parts
- * that have met one. The {@link TransactionPlan#decider} is asked last, unless it has met a lock that it could
- * not wait for.
+ * that have met one. The {@link TransactionPlan#decider} is asked last, unless it has met a lock
+ * that it could not wait for.
  *
  * <p>Why: a classic coordinator logs its decision before it answers, which costs a second round of
  * consensus. Here the votes are the decision, so a call that wants no versions is answered after
- * one round, and the {@link IntentResolver} can take over from a coordinator that is dead or only slow.
- * The price is (3) and (4): a shard forgets a commit once all shards have it, so a later no does
- * not tell an attempt that failed from one that others have finished.
+ * one round, and the {@link IntentResolver} can take over from a coordinator that is dead or only
+ * slow. The price is (3) and (4): a shard forgets a commit once all shards have it, so a later no
+ * does not tell an attempt that failed from one that others have finished.
  *
  * <p>Confined to the event loop of the call.
  */
@@ -88,7 +88,10 @@ final class TwoPhaseCommit {
   private final TransactionPlan plan;
   private final @Nullable Supplier<CompletableFuture<Answer>> read;
 
-  /** The parts that are asked one by one: {@link TransactionPlan#askedSingly}, and those that met a lock. */
+  /**
+   * The parts that are asked one by one: {@link TransactionPlan#askedSingly}, and those that met a
+   * lock.
+   */
   private final BitSet contended;
 
   private int attempts;
@@ -217,7 +220,8 @@ final class TwoPhaseCommit {
         });
   }
 
-  private CompletableFuture<Answer> prepare(TransactionAttempt attempt, int index, boolean decides) {
+  private CompletableFuture<Answer> prepare(
+      TransactionAttempt attempt, int index, boolean decides) {
     boolean holdsLocks = decides || contended.previousSetBit(index - 1) >= 0;
     // A wait at the last part keeps the key order, and saves a turn that was long waited for.
     boolean savesTurn = holdsLocks && index == plan.parts().size() - 1;
@@ -263,7 +267,8 @@ final class TwoPhaseCommit {
         Decisions.commitOf(attempt, plan.options().homeKey(), yes, plan.wantsVersions());
     CompletableFuture<Decisions.SecondPhase> written =
         node.decisions().commit(decision, plan.spans());
-    var unused = written.thenAccept(each -> node.decisions().dropMarkers(attempt, plan.spans(), each));
+    var unused =
+        written.thenAccept(each -> node.decisions().dropMarkers(attempt, plan.spans(), each));
     if (!plan.wantsVersions()) {
       return answer(decision.outcome());
     }
@@ -282,9 +287,7 @@ final class TwoPhaseCommit {
         });
   }
 
-  /**
-   * What was read counts only if no intent resolver has taken the locks away meanwhile.
-   */
+  /** What was read counts only if no intent resolver has taken the locks away meanwhile. */
   private CompletableFuture<Answer> readAndRelease(TransactionAttempt attempt) {
     if (read == null) {
       var unused = node.decisions().abort(attempt, plan.spans());

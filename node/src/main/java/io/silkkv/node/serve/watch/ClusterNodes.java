@@ -36,7 +36,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The real {@link WatchCluster}: this node directly, the others through {@code silkkv.v1.History}. */
+/**
+ * The real {@link WatchCluster}: this node directly, the others through {@code silkkv.v1.History}.
+ */
 final class ClusterNodes implements WatchCluster {
   /** A read waits for a second by itself. */
   private static final int CALL_SECONDS = 3;

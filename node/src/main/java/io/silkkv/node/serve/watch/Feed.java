@@ -22,7 +22,8 @@ final class Feed {
   private long sequence;
 
   /** By the length of the watch's key or prefix, and then by its bytes. */
-  private final NavigableMap<Integer, NavigableMap<ByteString, Set<WatchPart>>> parts = new TreeMap<>();
+  private final NavigableMap<Integer, NavigableMap<ByteString, Set<WatchPart>>> parts =
+      new TreeMap<>();
 
   private int size;
 

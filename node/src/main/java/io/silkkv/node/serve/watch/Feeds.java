@@ -14,11 +14,15 @@ import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Moves the feeds of a node through the histories. Feeds that reach the same sequence merge, so watchers that keep up share one per shard. Nothing is queued for a watcher: a slow one falls behind in the history. Watch thread only.
+ * Moves the feeds of a node through the histories. Feeds that reach the same sequence merge, so
+ * watchers that keep up share one per shard. Nothing is queued for a watcher: a slow one falls
+ * behind in the history. Watch thread only.
  */
 final class Feeds {
   /**
-   * Reads of one shard for feeds that catch up. Those at its end never wait for them. The feed that is furthest behind may make one more: so it overtakes the others and takes them along, and many watches that resume at different places read the history a few times, and not once for each.
+   * Reads of one shard for feeds that catch up. Those at its end never wait for them. The feed that
+   * is furthest behind may make one more: so it overtakes the others and takes them along, and many
+   * watches that resume at different places read the history a few times, and not once for each.
    */
   private static final int CATCH_UP_READS = 4;
 

@@ -21,9 +21,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets a {@link HistoryMark} for each of some shards. They are those of one map, and each still had its
- * keys at its mark; so the marks fit together whatever splits and merges meanwhile. Watch thread
- * only.
+ * Gets a {@link HistoryMark} for each of some shards. They are those of one map, and each still had
+ * its keys at its mark; so the marks fit together whatever splits and merges meanwhile. Watch
+ * thread only.
  */
 final class HistoryMarking {
   private static final int AT_ONCE = 32;
@@ -129,7 +129,8 @@ final class HistoryMarking {
     } else if (!kept.getEnd().isEmpty() && KeyOrder.isBefore(kept.getEnd(), shard.end())) {
       retryLater(Reason.UNAVAILABLE, "shard " + shard.shardId() + " is being split");
     } else {
-      marks.put(shard.shardId(), new HistoryMark(shard, kept.getSequence(), kept.getAcceptedLoss()));
+      marks.put(
+          shard.shardId(), new HistoryMark(shard, kept.getSequence(), kept.getAcceptedLoss()));
       stuckSinceNanos = nanoTime.getAsLong();
     }
     askMore();

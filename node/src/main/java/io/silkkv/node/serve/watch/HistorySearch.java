@@ -29,9 +29,7 @@ final class HistorySearch {
   /** Nodes answer one after the other, while a shard may be on its way between them. */
   private static final long AGREED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /**
-   * How long a node that is down or behind is awaited as the last possible source.
-   */
+  /** How long a node that is down or behind is awaited as the last possible source. */
   private static final long LAST_SOURCE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final WatchCluster cluster;
@@ -164,7 +162,9 @@ final class HistorySearch {
         return nanos < UNAVAILABLE_NANOS ? new NotYet() : new Failed(unavailable());
       }
       boolean agreed = !behind && answers.size() == nodes.size();
-      return nanos < (agreed ? AGREED_NANOS : LAST_SOURCE_NANOS) ? new NotYet() : new Failed(lost());
+      return nanos < (agreed ? AGREED_NANOS : LAST_SOURCE_NANOS)
+          ? new NotYet()
+          : new Failed(lost());
     }
 
     private ErrorDetail unavailable() {

@@ -248,9 +248,7 @@ final class ServedWatch {
         .allMatch(part -> part.sequence() >= goal.sequence());
   }
 
-  /**
-   * Checks its credit and permissions, and keeps the token of a quiet watch young.
-   */
+  /** Checks its credit and permissions, and keeps the token of a quiet watch young. */
   void everySecond() {
     ErrorDetail starved = parked ? credit.waitedASecond() : null;
     if (starved != null) {

@@ -25,7 +25,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All watches that a node serves. It opens them, and renews the recording of their shards. Watch thread only, but for the statistics.
+ * All watches that a node serves. It opens them, and renews the recording of their shards. Watch
+ * thread only, but for the statistics.
  */
 final class ServedWatches {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -94,7 +95,8 @@ final class ServedWatches {
   ServedWatch open(WatchRequest request, ServedWatch.Client client) {
     ServedWatch watch = new ServedWatch(request, client, feeds);
     count.incrementAndGet();
-    HistoryMarking marking = new HistoryMarking(cluster, watch.keys()::shards, watch.keys(), nanoTime);
+    HistoryMarking marking =
+        new HistoryMarking(cluster, watch.keys()::shards, watch.keys(), nanoTime);
     opening.put(watch, marking);
     marking.tick();
     return watch;

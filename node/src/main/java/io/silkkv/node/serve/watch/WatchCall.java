@@ -25,7 +25,8 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSession.Call
   private final @Nullable Principal caller = Principal.current();
   private final WatchSession session;
 
-  private WatchCall(ServerCallStreamObserver<WatchResponse> out, ServedWatches watches, Executor loop) {
+  private WatchCall(
+      ServerCallStreamObserver<WatchResponse> out, ServedWatches watches, Executor loop) {
     this.out = out;
     this.watches = watches;
     this.loop = loop;

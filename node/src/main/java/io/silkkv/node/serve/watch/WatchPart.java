@@ -7,7 +7,8 @@ import io.silkkv.v1.WatchPosition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a watch that lie in one shard, and how far they have come. A part is in a {@link Feed}, or stands still: because its client is slow, or at a merge. Watch thread only.
+ * The keys of a watch that lie in one shard, and how far they have come. A part is in a {@link
+ * Feed}, or stands still: because its client is slow, or at a merge. Watch thread only.
  */
 final class WatchPart {
   private final ServedWatch watch;

@@ -79,9 +79,7 @@ record WatchedKeys(ByteString start, ByteString end, boolean prefix) {
     return map.overlapping(start, end.isEmpty() ? null : end);
   }
 
-  /**
-   * The read that needs the same permissions.
-   */
+  /** The read that needs the same permissions. */
   StreamCall asRead() {
     return prefix
         ? StreamCall.newBuilder()

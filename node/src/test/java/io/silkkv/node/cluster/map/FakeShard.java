@@ -103,9 +103,7 @@ public final class FakeShard {
   public volatile boolean founded;
   public volatile boolean intact = true;
 
-  /**
-   * The shards on the group's shard set.
-   */
+  /** The shards on the group's shard set. */
   public final Set<Long> carried = new ConcurrentSkipListSet<>();
 
   /** Those of them that no replica holds. */
@@ -113,9 +111,7 @@ public final class FakeShard {
 
   public volatile List<ReleasedShard> released = List.of();
 
-  /**
-   * Shard set changes that were proposed; they have no effect.
-   */
+  /** Shard set changes that were proposed; they have no effect. */
   public final List<ShardSetChange> changes = new ArrayList<>();
 
   /** Those that it was asked to prepare, and what it answers. */

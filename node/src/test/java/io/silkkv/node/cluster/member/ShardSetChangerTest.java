@@ -140,7 +140,8 @@ class ShardSetChangerTest {
     assertThat(proposedTo(source)).as("its leader does not follow the source").isEmpty();
     assertThat(third.flushes).hasValue(0);
     source.successors = List.of("n2");
-    assertThat(proposedTo(source)).containsExactly(new ShardSetChange.Release(3, HANDING.version()));
+    assertThat(proposedTo(source))
+        .containsExactly(new ShardSetChange.Release(3, HANDING.version()));
   }
 
   @Test

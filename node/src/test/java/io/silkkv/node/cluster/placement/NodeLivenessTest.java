@@ -26,7 +26,8 @@ class NodeLivenessTest {
             (kind, shard, details) -> events.add(id + ": " + kind + " " + details.get("node")),
             InstantSource.fixed(Instant.EPOCH));
     return nodes.computeIfAbsent(
-        id, first -> new NodeLiveness(journal, () -> (millis + 77_000L * id.charAt(0)) * 1_000_000));
+        id,
+        first -> new NodeLiveness(journal, () -> (millis + 77_000L * id.charAt(0)) * 1_000_000));
   }
 
   private void rounds(int count, String coordinator, long term, String... answering) {

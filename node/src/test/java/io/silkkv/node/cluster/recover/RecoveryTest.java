@@ -166,7 +166,8 @@ class RecoveryTest {
         ReplicaStore store = store(root, 2)) {
       var origins = new WallOrigins(Map.of(directory.identity().peerId(), 4711L, "lost", 5L));
       Command stamp = Command.of(new WriteBatch()).at(new TimeStamp(1, 0, 100, origins));
-      var unused = store.steps().apply(new ShardEntry(0, 0, List.of(stamp)), new ShardStep(3, 1, 4));
+      var unused =
+          store.steps().apply(new ShardEntry(0, 0, List.of(stamp)), new ShardStep(3, 1, 4));
       store.flushes().flush().join();
     }
 

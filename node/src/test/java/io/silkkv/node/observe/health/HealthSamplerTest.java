@@ -22,7 +22,8 @@ class HealthSamplerTest {
   private long used;
   private long idle;
   private final HealthSampler sensors =
-      new HealthSampler(new ProcessPauses(() -> 0, 0), length -> ReadTimes.Statistics.NONE, () -> 0, List::of, 4);
+      new HealthSampler(
+          new ProcessPauses(() -> 0, 0), length -> ReadTimes.Statistics.NONE, () -> 0, List::of, 4);
   private NodeSample last = sample(0);
 
   private NodeSample sample(long nanos) {
@@ -59,7 +60,8 @@ class HealthSamplerTest {
     bytes += 20_000_000;
     used += 900 * MILLI;
     idle += 500 * MILLI;
-    assertThat(second().load()).isEqualTo(new HealthSample.Load(false, false, false, false, 0.9, 4));
+    assertThat(second().load())
+        .isEqualTo(new HealthSample.Load(false, false, false, false, 0.9, 4));
   }
 
   @Test

@@ -119,7 +119,8 @@ class ReadHealthTest {
       ReadTimes.Statistics reads = times.take(SlowNodeDetector.PERIOD.toNanos());
       var load = new HealthSample.Load(loaded, false, false, false, 0, 1);
       var sample =
-          new HealthSample(0, 0, 0, 2, HealthSampler.millis(diskProbeNanos), false, reads, load, "", Map.of());
+          new HealthSample(
+              0, 0, 0, 2, HealthSampler.millis(diskProbeNanos), false, reads, load, "", Map.of());
       report = judge.judge(now, sample, true);
 
       if (isMarked()) {

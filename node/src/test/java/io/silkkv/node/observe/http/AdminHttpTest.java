@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AdminHttpTest {
   private final AtomicReference<HealthReport> health =
-      new AtomicReference<>(new HealthReport(null, List.of(new HealthReport.Check("shard 2", true, "ok"))));
+      new AtomicReference<>(
+          new HealthReport(null, List.of(new HealthReport.Check("shard 2", true, "ok"))));
   private AdminHttp http;
   private AutoCloseable shown;
 
@@ -117,7 +118,9 @@ class AdminHttpTest {
 
   @Test
   void aNodeThatLagsIsLiveButNotReadyAndSaysWhy() throws Exception {
-    health.set(new HealthReport(null, List.of(new HealthReport.Check("shard 2", false, "5 entries behind"))));
+    health.set(
+        new HealthReport(
+            null, List.of(new HealthReport.Check("shard 2", false, "5 entries behind"))));
     assertThat(send("GET", "/livez").statusCode()).isEqualTo(200);
     assertThat(send("GET", "/readyz").statusCode()).isEqualTo(503);
     assertThat(send("GET", "/readyz").body()).contains("[-] shard 2: 5 entries behind");

@@ -64,7 +64,9 @@ class AdminHttpsTest {
       split.addDetailsBuilder().setValue("split shard 2 at \"secret\"");
       http.show(
           new AdminHttp.Pages(
-              () -> new HealthReport(null, List.of(new HealthReport.Check("shard 2", true, "at \"secret\""))),
+              () ->
+                  new HealthReport(
+                      null, List.of(new HealthReport.Check("shard 2", true, "at \"secret\""))),
               () -> NodeStatus.newBuilder().setFault("cannot read \"secret\"").build(),
               () -> GetEventsResponse.newBuilder().addEvents(split).build(),
               () -> "",

@@ -56,7 +56,8 @@ class NodeMetricsTest {
   void theVersionIsALabel() {
     try (NodeMetrics metrics = new NodeMetrics(replicas)) {
       assertThat(text(metrics.scrape(Set.of("silkkv_build_info"))))
-          .contains("silkkv_build_info{", "version=\"" + ReleaseVersion.RUNNING.release() + "\"} 1");
+          .contains(
+              "silkkv_build_info{", "version=\"" + ReleaseVersion.RUNNING.release() + "\"} 1");
     }
   }
 

@@ -22,6 +22,7 @@ public final class Samples {
 
   public static NodeSample.Disk disk(
       SyncTimes syncs, IoStatistics io, IopsStatistics iops, NodeSample.Traffic traffic) {
-    return new NodeSample.Disk(DiskStatistics.UNKNOWN, syncs.totals(), io, iops, List.of(traffic), 0);
+    return new NodeSample.Disk(
+        DiskStatistics.UNKNOWN, syncs.totals(), io, iops, List.of(traffic), 0);
   }
 }

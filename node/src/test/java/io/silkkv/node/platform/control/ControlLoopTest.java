@@ -69,6 +69,7 @@ class ControlLoopTest {
   void aSerialExecutorOfAClosedLoopSaysSo() {
     Executor serialExecutor = loop.serialExecutor();
     loop.close();
-    assertThatThrownBy(() -> serialExecutor.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
+    assertThatThrownBy(() -> serialExecutor.execute(() -> {}))
+        .isInstanceOf(RejectedExecutionException.class);
   }
 }

@@ -73,9 +73,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Every call of two whole nodes, with and without its permission.
- */
+/** Every call of two whole nodes, with and without its permission. */
 class AccessControlTest {
   /** Each may make all the calls of those before it. */
   private static final List<String> CALLERS = List.of(NOBODY, "ann", "watcher", "root", NODE);

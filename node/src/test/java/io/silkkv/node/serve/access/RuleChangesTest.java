@@ -50,7 +50,8 @@ class RuleChangesTest {
   @Test
   void keepsTheLastAdmin() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> RuleChanges.apply(AccessPolicy.INITIAL, change("remove_user: 'root'"), ""))
+        .isThrownBy(
+            () -> RuleChanges.apply(AccessPolicy.INITIAL, change("remove_user: 'root'"), ""))
         .withMessageContaining("no admin would be left");
   }
 

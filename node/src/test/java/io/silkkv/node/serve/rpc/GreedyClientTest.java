@@ -331,7 +331,8 @@ class GreedyClientTest {
     assertThat(refusals).hasSizeBetween(1, 2);
     assertThat(refusals.get(0).getMessage()).contains("32 connections", "clients.max-connections");
     assertThat(node.kv().get(get("a")).getFound()).isTrue();
-    assertThat(KvGrpc.newBlockingStub(connect(ClientConnections.NODE_AGENT)).get(get("a")).getFound())
+    assertThat(
+            KvGrpc.newBlockingStub(connect(ClientConnections.NODE_AGENT)).get(get("a")).getFound())
         .isTrue();
     TestStream bulk = new TestStream(KvGrpc.newStub(connect("test")));
     assertThat(bulk.call(Requests.writeCall(1, "b", LARGEST)).getWrite().getApplied()).isTrue();

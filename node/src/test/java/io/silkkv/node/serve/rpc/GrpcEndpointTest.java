@@ -58,7 +58,8 @@ class GrpcEndpointTest {
   @Test
   void allSocketsThatCameDuringALongTurnAreAcceptedInTheNext() throws Exception {
     InetAddress host = InetAddress.getLoopbackAddress();
-    ClientConnections connections = new ClientConnections(ClientLimits.auto(1 << 28, 1 << 28, 4096));
+    ClientConnections connections =
+        new ClientConnections(ClientLimits.auto(1 << 28, 1 << 28, 4096));
     try (GrpcThreads threads = new GrpcThreads(1);
         GrpcEndpoint endpoint =
             GrpcEndpoint.start(

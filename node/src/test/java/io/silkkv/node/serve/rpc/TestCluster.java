@@ -184,9 +184,7 @@ public final class TestCluster implements AutoCloseable {
     public final ManagedChannel client;
     final List<Long> corrupt = new ArrayList<>();
 
-    /**
-     * Why this node refuses writes that need space.
-     */
+    /** Why this node refuses writes that need space. */
     volatile String noSpace = "";
 
     /** A node that no other one knows. */

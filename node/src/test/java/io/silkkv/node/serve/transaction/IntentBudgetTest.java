@@ -73,7 +73,8 @@ class IntentBudgetTest {
     shard("a").proposals = command -> log;
     assertThat(fill("a", "z")).isEqualTo(4);
     Command abort =
-        Command.of(new WriteBatch()).as(new Abort(new TransactionAttempt(1, 1, 1), Slice.utf8("a"), null));
+        Command.of(new WriteBatch())
+            .as(new Abort(new TransactionAttempt(1, 1, 1), Slice.utf8("a"), null));
     assertThat(budget.propose(shard("a").on("n1"), abort, caller())).isNotDone();
 
     log.completeExceptionally(new IllegalStateException("deposed"));
@@ -92,12 +93,18 @@ class IntentBudgetTest {
 
   /** Of the first key's part. */
   private CompletableFuture<CommandResult> prepare(String... keys) {
-    List<PartSpan> spans = Stream.of(keys).map(Slice::utf8).map(key -> new PartSpan(key, key)).toList();
+    List<PartSpan> spans =
+        Stream.of(keys).map(Slice::utf8).map(key -> new PartSpan(key, key)).toList();
     Command command =
         Command.of(new WriteBatch().put(Slice.utf8(keys[0]), VALUE))
             .as(
                 new Prepare(
-                    new TransactionAttempt(1, ++attempts, 1), spans, 0, 0, List.of(), Prepare.Mode.CAPPED));
+                    new TransactionAttempt(1, ++attempts, 1),
+                    spans,
+                    0,
+                    0,
+                    List.of(),
+                    Prepare.Mode.CAPPED));
     budget.survey();
     return budget.propose(shard(keys[0]).on("n1"), command, caller());
   }

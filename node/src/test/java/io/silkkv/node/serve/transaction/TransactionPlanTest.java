@@ -44,15 +44,18 @@ class TransactionPlanTest {
     batch.getSessionBuilder().setSequence(1);
     batch.addMutationsBuilder().getPutBuilder().setKey(keys.get(5));
     keys.forEach(key -> batch.addMutationsBuilder().getPutBuilder().setKey(key));
-    assertThat(TransactionPlanner.ofBatch(map(keys), batch.build()).askedSingly().stream()).isEmpty();
+    assertThat(TransactionPlanner.ofBatch(map(keys), batch.build()).askedSingly().stream())
+        .isEmpty();
 
     batch.addAllMutations(Collections.nCopies(1000, batch.getMutations(1)));
-    assertThat(TransactionPlanner.ofBatch(map(keys), batch.build()).askedSingly().stream()).containsExactly(5);
+    assertThat(TransactionPlanner.ofBatch(map(keys), batch.build()).askedSingly().stream())
+        .containsExactly(5);
   }
 
   @Test
   void longKeysGetShortSpans() {
-    TransactionPlan plan = TransactionPlanner.ofReads(map(keys(Integer::toString)), keys(i -> i + LONG));
+    TransactionPlan plan =
+        TransactionPlanner.ofReads(map(keys(Integer::toString)), keys(i -> i + LONG));
 
     String prefix = "10" + "x".repeat(125);
     assertThat(plan.spans())
@@ -66,7 +69,9 @@ class TransactionPlanTest {
     List<ByteString> keys = keys(i -> LONG + i);
     TransactionPlan two = TransactionPlanner.ofReads(map(keys), keys.subList(0, 2));
 
-    assertThat(two.spans()).startsWith(new PartSpan(TransactionPlan.slice(keys.get(0)), TransactionPlan.slice(keys.get(0))));
+    assertThat(two.spans())
+        .startsWith(
+            new PartSpan(TransactionPlan.slice(keys.get(0)), TransactionPlan.slice(keys.get(0))));
     assertThat(two.refusal(true)).isNull();
     assertThat(TransactionPlanner.ofReads(map(keys), keys).refusal(true)).isNull();
     List<ByteString> more = keys(100, i -> LONG + (100 + i));
@@ -115,7 +120,9 @@ class TransactionPlanTest {
           .setValue(ByteString.copyFrom(new byte[2 << 20]));
     }
 
-    assertThat(TransactionPlanner.ofBatch(map(List.of(ByteString.copyFromUtf8("m"))), batch.build()).parts())
+    assertThat(
+            TransactionPlanner.ofBatch(map(List.of(ByteString.copyFromUtf8("m"))), batch.build())
+                .parts())
         .extracting(TransactionPlan.Part::span, TransactionPlan.Part::mutations)
         .containsExactly(
             tuple(PartSpan.before(Slice.EMPTY, Slice.utf8("b")), List.of(0, 1)),

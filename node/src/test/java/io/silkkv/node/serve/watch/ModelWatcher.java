@@ -24,9 +24,7 @@ public final class ModelWatcher {
   boolean reads = true;
   boolean caughtUp;
 
-  /**
-   * How often its permissions were checked.
-   */
+  /** How often its permissions were checked. */
   int checks;
 
   /** The number of batches before it was first open; -1 until then. */

@@ -60,13 +60,15 @@ public final class BackupHistory {
 
   /** Like {@link #doubt()}, for one cluster. */
   public Optional<String> doubt(String incarnationId) {
-    return doubtAmong(newest().stream().filter(it -> it.incarnationId().equals(incarnationId)).toList());
+    return doubtAmong(
+        newest().stream().filter(it -> it.incarnationId().equals(incarnationId)).toList());
   }
 
   private static Optional<String> doubtAmong(List<Summary> newest) {
     for (Summary one : newest) {
       for (Summary other : newest) {
-        if (one.incarnationId().equals(other.incarnationId()) && one.id().compareTo(other.id()) < 0) {
+        if (one.incarnationId().equals(other.incarnationId())
+            && one.id().compareTo(other.id()) < 0) {
           return Optional.of(
               "backup "
                   + other.id()

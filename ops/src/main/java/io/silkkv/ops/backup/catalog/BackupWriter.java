@@ -27,7 +27,8 @@ public final class BackupWriter implements AutoCloseable {
   /** By hash. */
   private final Set<String> uploaded = ConcurrentHashMap.newKeySet();
 
-  BackupWriter(BackupCatalog catalog, List<String> earlierIds, Lease lease, Consumer<String> notices)
+  BackupWriter(
+      BackupCatalog catalog, List<String> earlierIds, Lease lease, Consumer<String> notices)
       throws IOException {
     this.catalog = catalog;
     this.earlierIds = earlierIds;

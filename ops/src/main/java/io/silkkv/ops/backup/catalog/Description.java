@@ -82,7 +82,8 @@ final class Description {
     outer.addProperty("format", FORMAT);
     outer.addProperty("secret", encryption.secretIds().get(0));
     byte[] encrypted =
-        encryption.encrypt(BackupCatalog.descriptionPath(backup.id()), json.toString().getBytes(UTF_8));
+        encryption.encrypt(
+            BackupCatalog.descriptionPath(backup.id()), json.toString().getBytes(UTF_8));
     outer.addProperty("encrypted", Base64.getEncoder().encodeToString(encrypted));
     return sealed(outer);
   }

@@ -73,7 +73,8 @@ public final class Keyring {
       }
       encryption = Encryption.NONE;
     } else if (found.isEmpty()) {
-      if (encryption != null || names.stream().anyMatch(BackupCatalog.DESCRIPTION.asMatchPredicate())) {
+      if (encryption != null
+          || names.stream().anyMatch(BackupCatalog.DESCRIPTION.asMatchPredicate())) {
         throw notEncrypted();
       }
     } else if (!found.equals(entries)) {

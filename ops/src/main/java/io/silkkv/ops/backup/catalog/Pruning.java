@@ -47,7 +47,10 @@ public final class Pruning {
    * @param notices notified why backups stay
    */
   public Pruning(
-      BackupCatalog catalog, List<String> named, @Nullable Retention keep, Consumer<String> notices) {
+      BackupCatalog catalog,
+      List<String> named,
+      @Nullable Retention keep,
+      Consumer<String> notices) {
     this.catalog = catalog;
     this.notices = notices;
     toDelete.addAll(new TreeSet<>(named));

@@ -151,7 +151,8 @@ public record Retention(int last, Duration within) {
       BackupCatalog catalog, BackupHistory history, PointListing points) {
     Timeline timeline = new Timeline(catalog, history, points);
     Set<String> bases = new HashSet<>();
-    for (String cluster : history.backups().stream().map(Summary::incarnationId).distinct().toList()) {
+    for (String cluster :
+        history.backups().stream().map(Summary::incarnationId).distinct().toList()) {
       timeline
           .latestOf(cluster)
           .filter(latest -> !isOutdated(catalog, history, cluster, latest))

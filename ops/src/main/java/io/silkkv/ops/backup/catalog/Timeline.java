@@ -134,7 +134,9 @@ public final class Timeline {
   }
 
   private List<BackupCatalog.Summary> newestBackupsOf(String incarnationId) {
-    return history.newest().stream().filter(it -> it.incarnationId().equals(incarnationId)).toList();
+    return history.newest().stream()
+        .filter(it -> it.incarnationId().equals(incarnationId))
+        .toList();
   }
 
   /**
@@ -220,7 +222,8 @@ public final class Timeline {
             .toList();
     if (around.isEmpty()) {
       throw new OpsException(
-          ExitCode.NOT_FOUND, whyNot(candidates, time, incarnationId) + "; see 'silkkv backup list'");
+          ExitCode.NOT_FOUND,
+          whyNot(candidates, time, incarnationId) + "; see 'silkkv backup list'");
     }
     requireOneCluster(around);
     return around.size() == 1 ? around.get(0).lastBy(time) : best(around, time);

@@ -78,7 +78,9 @@ public final class BackupRun {
     String clusterId = map.clusterId().toString();
     String incarnationId = map.incarnationId().toString();
     try (BackupWriter writer = catalog.begin(watcher::note)) {
-      var sources = new ReplicaSelector(catalog.latestOf(incarnationId).map(Backup::shards).orElse(List.of()));
+      var sources =
+          new ReplicaSelector(
+              catalog.latestOf(incarnationId).map(Backup::shards).orElse(List.of()));
       var cutter = new Cutter(admin, sources, nanoTime, clock, watcher::note);
       var rate = new RateLimit(options.bytesPerSecond(), nanoTime);
       long copied = 0;

@@ -45,7 +45,8 @@ final class Cut implements AutoCloseable {
     for (Shard shard : map.shards()) {
       String leaderId = cluster.leaders().get(shard.shardId());
       if (leaderId == null) {
-        throw new CutFailedException(CutFailedException.Kind.CHANGED, cluster.whyNoLeader(shard.shardId()));
+        throw new CutFailedException(
+            CutFailedException.Kind.CHANGED, cluster.whyNoLeader(shard.shardId()));
       }
       CutNode leader = nodes.computeIfAbsent(leaderId, connect);
       CutNode source = nodes.computeIfAbsent(sources.nodeOf(shard), connect);
@@ -120,7 +121,8 @@ final class Cut implements AutoCloseable {
       }
       if (!behind.isEmpty()) {
         behind.forEach(shardId -> sources.blame(shardId, node.id(), CutFailedException.Kind.SLOW));
-        throw new CutFailedException(CutFailedException.Kind.SLOW, node.id() + " is behind in shard " + behind.get(0));
+        throw new CutFailedException(
+            CutFailedException.Kind.SLOW, node.id() + " is behind in shard " + behind.get(0));
       }
     }
   }

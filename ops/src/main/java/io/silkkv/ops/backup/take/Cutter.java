@@ -91,7 +91,8 @@ final class Cutter {
     try {
       long began = nanoTime.getAsLong();
       if (!cut.make(lease, wait)) {
-        throw new CutFailedException(CutFailedException.Kind.SLOW, "the cut took more than " + lease.toMillis() + " ms");
+        throw new CutFailedException(
+            CutFailedException.Kind.SLOW, "the cut took more than " + lease.toMillis() + " ms");
       }
       Duration held = Duration.ofNanos(nanoTime.getAsLong() - began);
       // After the cut, so that a restore never overrates the age of a TTL.

@@ -134,7 +134,8 @@ class EncryptionTest {
     encrypted
         .store()
         .put(
-            BackupCatalog.descriptionPath(plain.id()), Description.encode(plain, false, Encryption.NONE));
+            BackupCatalog.descriptionPath(plain.id()),
+            Description.encode(plain, false, Encryption.NONE));
     assertThatThrownBy(() -> encrypted.read(plain.id())).hasMessageContaining("is not encrypted");
   }
 

@@ -48,7 +48,9 @@ class WrongClockTest {
     String ahead = takeAsOlderRelease(2, "9 m 3");
     String later = takeAsOlderRelease(0, afterWritesSplitsOrMerges);
 
-    assertThat(catalog.history().backups()).map(BackupCatalog.Summary::id).containsExactly(ahead, later);
+    assertThat(catalog.history().backups())
+        .map(BackupCatalog.Summary::id)
+        .containsExactly(ahead, later);
     assertThat(newest()).containsExactly(later);
     assertThat(expired(ONE)).containsExactly(ahead);
   }

@@ -266,7 +266,8 @@ final class Promises {
   }
 
   /** A restore may fail, but what it gives is right. */
-  void restore(BackupCatalog catalog, RestoreSource source, String prefix) throws InterruptedException {
+  void restore(BackupCatalog catalog, RestoreSource source, String prefix)
+      throws InterruptedException {
     Cut cut = cut(source.access());
     SortedMap<String, Restored> got = TextImages.read(catalog, source, prefix, scratch);
     SortedMap<String, ModelCluster.Value> wanted = cut.state().subMap(prefix, prefix + "~");

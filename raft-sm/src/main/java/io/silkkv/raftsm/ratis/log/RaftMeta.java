@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Ratis writes a new one beside it and renames it. When it cannot write, for want of space, it
  * renames what there is of it all the same, so that an empty file takes the place of the old one;
- * and it never syncs the directory, so that a power cut may bring an old one back. {@link VoteStore}
- * makes up for both.
+ * and it never syncs the directory, so that a power cut may bring an old one back. {@link
+ * VoteStore} makes up for both.
  */
 final class RaftMeta {
   private static final String NAME = "raft-meta";

@@ -65,7 +65,8 @@ public final class RaftTransport {
   private final LagReports lagReports = new LagReports(lags::get);
 
   /** They outlive their groups: a promise holds also for a group that is added again. */
-  private final ConcurrentMap<RaftGroupId, LeaderMonitor> leaderMonitors = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, LeaderMonitor> leaderMonitors =
+      new ConcurrentHashMap<>();
 
   /** The other timers may wait for the disk, or for a lock whose holder does. */
   private final ScheduledExecutorService stallTimer;

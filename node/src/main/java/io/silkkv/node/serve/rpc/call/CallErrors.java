@@ -71,7 +71,8 @@ public final class CallErrors {
 
   /** Nobody gets this answer. */
   static ErrorDetail abandoned() {
-    return KvErrors.refused(Reason.UNAVAILABLE, "the caller had gone when the node came to the call");
+    return KvErrors.refused(
+        Reason.UNAVAILABLE, "the caller had gone when the node came to the call");
   }
 
   public static ErrorDetail readTooLate(long retryMillis) {

@@ -37,9 +37,7 @@ public final class Outbox<T> {
   private final Queue<T> large = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
 
-  /**
-   * Reasons to check the queue again; who moves it away from zero must drain, or have drained.
-   */
+  /** Reasons to check the queue again; who moves it away from zero must drain, or have drained. */
   private final AtomicInteger reasons = new AtomicInteger();
 
   private final Executor sender;
@@ -77,9 +75,7 @@ public final class Outbox<T> {
     wake();
   }
 
-  /**
-   * Checks the queue soon: the transport may have become ready.
-   */
+  /** Checks the queue soon: the transport may have become ready. */
   public void wake() {
     if (reasons.getAndIncrement() == 0) {
       try {

@@ -35,7 +35,8 @@ public final class CallWaits {
   private final LatencyHistogram[] histograms =
       new LatencyHistogram[CallKind.values().length * Stage.ALL.size()];
 
-  public CallWaits(ProcessPauses pauses, SlowLog slowLog, SlowTotals slowTotals, Supplier<ShardMap> maps) {
+  public CallWaits(
+      ProcessPauses pauses, SlowLog slowLog, SlowTotals slowTotals, Supplier<ShardMap> maps) {
     this.pauses = pauses;
     this.slowLog = slowLog;
     this.slowTotals = slowTotals;

@@ -26,7 +26,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch get whose keys lie in several shards: one call per shard, whose values are put together in the order of the request. The first part that fails fails the parent call. Only a limited number of parts run at once: more than a worker's queue holds would fail in every attempt. Thread-safe.
+ * A batch get whose keys lie in several shards: one call per shard, whose values are put together
+ * in the order of the request. The first part that fails fails the parent call. Only a limited
+ * number of parts run at once: more than a worker's queue holds would fail in every attempt.
+ * Thread-safe.
  */
 final class BatchGather {
   private final PendingCall parent;
@@ -87,7 +90,8 @@ final class BatchGather {
   }
 
   /**
-   * The call for the keys of one shard. It takes over a {@link PendingCall#hold} of the parent call.
+   * The call for the keys of one shard. It takes over a {@link PendingCall#hold} of the parent
+   * call.
    */
   private PendingCall part(Routing.KeyGroup group) {
     BatchGetRequest request = parent.call().getBatchGet();

@@ -104,7 +104,8 @@ final class BatchRead {
     List<@Nullable VersionedValue> read =
         site.replica()
             .engine()
-            .getAll(positions.stream().map(i -> ByteStrings.slice(keys.get(i))).toList(), this::count);
+            .getAll(
+                positions.stream().map(i -> ByteStrings.slice(keys.get(i))).toList(), this::count);
     for (int i = 0; i < read.size(); i++) {
       found[positions.get(i)] = read.get(i);
     }

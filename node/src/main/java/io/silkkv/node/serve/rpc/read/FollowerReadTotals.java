@@ -24,7 +24,9 @@ public final class FollowerReadTotals {
 
   public synchronized ReadStatistics get() {
     Map<Long, ReadStatistics> now = new HashMap<>();
-    replicas.replicas().forEach(replica -> now.put(replica.shardId(), replica.reads().statistics()));
+    replicas
+        .replicas()
+        .forEach(replica -> now.put(replica.shardId(), replica.reads().statistics()));
     for (var before : last.entrySet()) {
       if (!now.containsKey(before.getKey())) {
         gone = gone.plus(before.getValue());

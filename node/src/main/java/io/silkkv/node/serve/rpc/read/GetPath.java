@@ -274,7 +274,8 @@ public final class GetPath {
   }
 
   private static GetResponse read(PendingCall call, ReadSite site, ByteString key) {
-    GetResponse response = response(call, site, site.replica().engine().get(ByteStrings.slice(key)));
+    GetResponse response =
+        response(call, site, site.replica().engine().get(ByteStrings.slice(key)));
     call.reserveValues(Footprint.ofValue(response.getValue().size()));
     return response;
   }

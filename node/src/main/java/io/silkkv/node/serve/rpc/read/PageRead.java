@@ -14,7 +14,9 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a scan while it is read, in one slice or in several: what it has so far, and the pinned state that the rest comes from. Between slices others may use the thread. For one thread at a time.
+ * One page of a scan while it is read, in one slice or in several: what it has so far, and the
+ * pinned state that the rest comes from. Between slices others may use the thread. For one thread
+ * at a time.
  */
 final class PageRead implements AutoCloseable {
   /** The longest that a page waits in all. It holds its view and its memory meanwhile. */
@@ -94,9 +96,7 @@ final class PageRead implements AutoCloseable {
     page.setSequence(sequence);
   }
 
-  /**
-   * A step that takes longer than a whole slice has waited for the rest of that time.
-   */
+  /** A step that takes longer than a whole slice has waited for the rest of that time. */
   private void excuseWait(long now) {
     long excused = Math.max(0, Math.min(waitBudgetNanos, now - steppedNanos - limits.sliceNanos()));
     waitBudgetNanos -= excused;

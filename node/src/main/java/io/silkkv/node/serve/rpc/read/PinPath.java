@@ -92,7 +92,8 @@ public record PinPath(
             shard.replicas(),
             shard.groupId(),
             null);
-    RangeSet<Slice> needed = SliceRanges.fromWire(take.getNeededList()).subRangeSet(SliceRanges.of(part));
+    RangeSet<Slice> needed =
+        SliceRanges.fromWire(take.getNeededList()).subRangeSet(SliceRanges.of(part));
     // Once: a call that waits for a lock comes here again and again.
     Replica leader = take.hasHold() && call.retries() == 0 ? reads.leaderHere(shard) : null;
     if (leader != null && !needed.isEmpty()) {
@@ -203,7 +204,8 @@ public record PinPath(
                 call,
                 PinResponse.newBuilder()
                     .addAllChanged(
-                        SliceRanges.toWire(changes(pin, now, SliceRanges.fromWire(look.getNeededList()))))
+                        SliceRanges.toWire(
+                            changes(pin, now, SliceRanges.fromWire(look.getNeededList()))))
                     .setClockMoved(pin.lookAt(now)));
           } finally {
             views.giveBack(pin);

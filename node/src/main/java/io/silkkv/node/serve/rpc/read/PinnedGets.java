@@ -59,7 +59,9 @@ public record PinnedGets(
   }
 
   /**
-   * The time that a pinned key has left. No key expires within a pin. But one that has expired before a validation ends the pin. If the call tells its view's age, so does a key that was overdue by then, as soon as a new pin would lack it.
+   * The time that a pinned key has left. No key expires within a pin. But one that has expired
+   * before a validation ends the pin. If the call tells its view's age, so does a key that was
+   * overdue by then, as soon as a new pin would lack it.
    */
   static LongUnaryOperator millisLeft(PendingCall call, PinnedState pin, long nowNanos) {
     Replica replica = pin.replica();

@@ -20,7 +20,8 @@ import io.silkkv.v1.StreamReply;
 import java.util.function.LongUnaryOperator;
 
 /** Pages of scans that name a view, which this node or another keeps. Thread-safe. */
-record PinnedScans(QueuedPage.Shared pages, PinnedViews views, ViewPath viewPath, Forwarder forwarder) {
+record PinnedScans(
+    QueuedPage.Shared pages, PinnedViews views, ViewPath viewPath, Forwarder forwarder) {
   void page(PendingCall call, ScanRequest request) {
     PinnedView named = request.getView();
     if (!forwarder.isHere(named.getNodeId())) {

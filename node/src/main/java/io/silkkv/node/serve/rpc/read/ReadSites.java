@@ -118,7 +118,8 @@ public final class ReadSites {
   }
 
   /**
-   * Runs a read at the leader without a barrier, for a read that {@link #whenConfirmed} will prove later.
+   * Runs a read at the leader without a barrier, for a read that {@link #whenConfirmed} will prove
+   * later.
    */
   void whenLeading(PendingCall call, Shard shard, Consumer<ReadSite> read) {
     Replica leader = leaderHere(shard);
@@ -325,7 +326,8 @@ public final class ReadSites {
       case NOT_CONFIRMED ->
           locator.notServed(
               call, shardId, CallErrors.tooStale(shardId, "the leader did not answer in time"));
-      case BEHIND -> call.fail(CallErrors.tooStale(shardId, "the log is not applied that far here"));
+      case BEHIND ->
+          call.fail(CallErrors.tooStale(shardId, "the log is not applied that far here"));
       case TOO_OLD -> call.fail(CallErrors.tooStale(shardId, "it took longer to find out"));
       case OVERLOADED ->
           call.fail(CallErrors.overloaded("too many reads of shard " + shardId + " wait here"));

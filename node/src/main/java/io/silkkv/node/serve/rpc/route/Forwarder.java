@@ -92,7 +92,8 @@ public final class Forwarder implements AutoCloseable {
     int hops = call.header().getHops();
     if (hops < 0 || hops >= MAX_HOPS) {
       // This node may be about to apply what the sender has applied.
-      locator.notServed(call, shard.shardId(), CallErrors.tooManyHops(shard.shardId(), nodeId, hops));
+      locator.notServed(
+          call, shard.shardId(), CallErrors.tooManyHops(shard.shardId(), nodeId, hops));
       return;
     }
     if (locator.map().findNode(leader) == null) {
@@ -112,7 +113,9 @@ public final class Forwarder implements AutoCloseable {
   }
 
   /**
-   * After a leader has stepped down, the retries of all held calls arrive at once, and would be lost on the way like the entries. A caller with a stream, and so with call ids, can go to the leader itself.
+   * After a leader has stepped down, the retries of all held calls arrive at once, and would be
+   * lost on the way like the entries. A caller with a stream, and so with call ids, can go to the
+   * leader itself.
    */
   private boolean sendsBack(PendingCall call, Shard shard) {
     return call.call().getCallId() != 0 && !call.isOwn() && leaders.hasJustFailedToReplicate(shard);
@@ -177,9 +180,7 @@ public final class Forwarder implements AutoCloseable {
             entry -> entry.getValue().abandon(shard -> isBypassed(entry.getKey().nodeId(), shard)));
   }
 
-  /**
-   * Silence alone proves nothing: a healthy relay is silent too while its calls wait for locks.
-   */
+  /** Silence alone proves nothing: a healthy relay is silent too while its calls wait for locks. */
   private boolean isBypassed(String peer, Shard shard) {
     relays.probe(shard);
     String leader = leaders.knows(shard) ? leaders.leaderOf(shard) : null;
@@ -210,9 +211,7 @@ public final class Forwarder implements AutoCloseable {
     return leaders.leaderOf(shard);
   }
 
-  /**
-   * By small calls and probes: a large call may take long on a healthy link.
-   */
+  /** By small calls and probes: a large call may take long on a healthy link. */
   private boolean isSilent(String peer) {
     PeerStream stream = streams.get(new Route(peer, TrafficClass.SHORT));
     return stream != null && stream.isSilent();

@@ -25,14 +25,10 @@ public final class ParkedCalls {
   /** A refusal must beat the deadline, which would leave the outcome of a write unknown. */
   private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /**
-   * Between polls, for what no event tells: the end of a wait, or a node that is back.
-   */
+  /** Between polls, for what no event tells: the end of a wait, or a node that is back. */
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /**
-   * More for each call of the last poll, so that thousands do not keep an event loop busy.
-   */
+  /** More for each call of the last poll, so that thousands do not keep an event loop busy. */
   private static final long POLL_NANOS_PER_CALL = TimeUnit.MICROSECONDS.toNanos(20);
 
   private record Parked(PendingCall call, ErrorDetail refusal) {}
@@ -49,9 +45,7 @@ public final class ParkedCalls {
   @GuardedBy("this")
   private boolean woken;
 
-  /**
-   * Whether a poll is to come. One timer serves all calls.
-   */
+  /** Whether a poll is to come. One timer serves all calls. */
   @GuardedBy("this")
   private boolean polling;
 
@@ -102,9 +96,7 @@ public final class ParkedCalls {
     }
   }
 
-  /**
-   * A leader, a shard set, the map or a shard's logged time has changed. Returns at once.
-   */
+  /** A leader, a shard set, the map or a shard's logged time has changed. Returns at once. */
   public void wake() {
     synchronized (this) {
       changedNanos = nanoTime.getAsLong();

@@ -118,7 +118,8 @@ public final class ShardLocator {
   }
 
   /**
-   * Retries a call at a node that is believed to lead, but is gaining or losing the shard or the leadership.
+   * Retries a call at a node that is believed to lead, but is gaining or losing the shard or the
+   * leadership.
    */
   void notLeading(PendingCall call, long shardId) {
     moved(call, shardId, serving.inTransit(shardId) ? Stage.MOVE : Stage.LEADER);

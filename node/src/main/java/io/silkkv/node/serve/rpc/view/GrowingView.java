@@ -151,7 +151,8 @@ final class GrowingView extends View {
                 : reopen(pins, target));
   }
 
-  private <T> CompletableFuture<T> readFrom(PinnedMoment moment, Pins pins, Read<T> read, int tries) {
+  private <T> CompletableFuture<T> readFrom(
+      PinnedMoment moment, Pins pins, Read<T> read, int tries) {
     CompletableFuture<T> result = read.from().apply(moment);
     return result
         .handle((found, failure) -> failure)
@@ -173,13 +174,15 @@ final class GrowingView extends View {
   }
 
   /**
-   * Pins further shards beside those that it has. A single new pin is itself the moment, so only the others need to be validated.
+   * Pins further shards beside those that it has. A single new pin is itself the moment, so only
+   * the others need to be validated.
    *
    * @return false, and nothing has changed, if the run's reads would not be valid then
    */
   private CompletableFuture<Boolean> extend(Pins pins, Read<?> read) {
     PinnedMoment old = moment();
-    RangeSet<Slice> missing = SliceRanges.minus(reach.widen(pins.map(), read.target()), old.pinned());
+    RangeSet<Slice> missing =
+        SliceRanges.minus(reach.widen(pins.map(), read.target()), old.pinned());
     RangeSet<Slice> needed = read.eager() ? read.target() : TreeRangeSet.create();
     return pins.take(missing, needed, null)
         .thenCompose(
@@ -222,9 +225,7 @@ final class GrowingView extends View {
                         }));
   }
 
-  /**
-   * Whether all that this run has read was still true at a validation.
-   */
+  /** Whether all that this run has read was still true at a validation. */
   private boolean keepsReads(PinnedMoment pinned, Pins.Since since) {
     PinnedMoment unwritten = pinned.without(since.changed());
     return (readTtl ? unwritten.without(since.aged()) : unwritten).shows(reach.keysRead());

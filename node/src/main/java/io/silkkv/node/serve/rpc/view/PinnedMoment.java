@@ -19,7 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consistent cut of a view: pinned states of shards, and the keys for which they agree with one moment. Never changed.
+ * A consistent cut of a view: pinned states of shards, and the keys for which they agree with one
+ * moment. Never changed.
  *
  * @param byStart the pins, whose ranges do not overlap
  * @param valid the keys that are not known to have been locked or written since they were pinned

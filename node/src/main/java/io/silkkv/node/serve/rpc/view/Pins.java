@@ -65,7 +65,8 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
     ShardMap map = map();
     List<Range<Slice>> pieces = new ArrayList<>();
     for (Range<Slice> range : ranges.asRanges()) {
-      SliceRanges.shards(map, range).forEach(shard -> pieces.add(range.intersection(SliceRanges.of(shard))));
+      SliceRanges.shards(map, range)
+          .forEach(shard -> pieces.add(range.intersection(SliceRanges.of(shard))));
     }
     List<Supplier<CompletableFuture<StreamReply>>> calls = new ArrayList<>();
     for (Range<Slice> piece : pieces) {
@@ -164,7 +165,8 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
   }
 
   /** The values of pinned keys, in their order. */
-  CompletableFuture<BatchGetResponse> values(PinnedMoment moment, List<ByteString> keys, long ageNanos) {
+  CompletableFuture<BatchGetResponse> values(
+      PinnedMoment moment, List<ByteString> keys, long ageNanos) {
     Map<Pin, List<Integer>> positions = new LinkedHashMap<>();
     for (int i = 0; i < keys.size(); i++) {
       Pin pin = moment.pinOf(ByteStrings.slice(keys.get(i)));

@@ -12,11 +12,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a {@link PinnedMoment} that shows all of some keys, attempt after attempt, until its call ends.
+ * Finds a {@link PinnedMoment} that shows all of some keys, attempt after attempt, until its call
+ * ends.
  *
- * <p>An attempt pins each shard, and once all are pinned validates each, by the step {@code look}. A key that was neither locked nor written in between had its pinned value between the two rounds. From the second attempt on, leaders hold younger writes to the needed keys back. That only makes attempts succeed: the second round proves them all the same.
+ * <p>An attempt pins each shard, and once all are pinned validates each, by the step {@code look}.
+ * A key that was neither locked nor written in between had its pinned value between the two rounds.
+ * From the second attempt on, leaders hold younger writes to the needed keys back. That only makes
+ * attempts succeed: the second round proves them all the same.
  *
- * <p>A key that expires in between has changed, too, but only a read finds it out. A <em>strict</em> opening cannot rely on that: it needs the TTL clocks to stand still, and holds them if they do not.
+ * <p>A key that expires in between has changed, too, but only a read finds it out. A
+ * <em>strict</em> opening cannot rely on that: it needs the TTL clocks to stand still, and holds
+ * them if they do not.
  *
  * <p>Confined to the loop of its call.
  */
@@ -50,7 +56,8 @@ final class ViewOpening {
    * @param holdId of no other opening that is under way
    * @param strict whether no read may meet a key that has expired meanwhile
    */
-  ViewOpening(Pins pins, RangeSet<Slice> ranges, RangeSet<Slice> needed, long holdId, boolean strict) {
+  ViewOpening(
+      Pins pins, RangeSet<Slice> ranges, RangeSet<Slice> needed, long holdId, boolean strict) {
     this.pins = pins;
     this.ranges = ranges;
     this.needed = needed;

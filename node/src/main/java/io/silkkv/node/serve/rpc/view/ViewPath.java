@@ -129,7 +129,8 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
                   .thenApply(StreamReply.newBuilder()::setBatchGet));
     } else {
       views.giveBack(taken);
-      call.fail(CallErrors.badField("view", "it is that of a snapshot scan; get one from OpenView"));
+      call.fail(
+          CallErrors.badField("view", "it is that of a snapshot scan; get one from OpenView"));
     }
   }
 

@@ -9,7 +9,10 @@ import io.silkkv.router.ShardMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which shards a {@link GrowingView} pins, and which keys must be valid, from what its runs have read. At first it pins only the shards that are read and insists only on the keys that are. The more runs or shards a function needs, the more the view anticipates, so that writers cannot starve it and a walk over many shards takes few steps. Not thread-safe.
+ * Decides which shards a {@link GrowingView} pins, and which keys must be valid, from what its runs
+ * have read. At first it pins only the shards that are read and insists only on the keys that are.
+ * The more runs or shards a function needs, the more the view anticipates, so that writers cannot
+ * starve it and a walk over many shards takes few steps. Not thread-safe.
  */
 final class ViewScope {
   /** From so many reruns on it insists on whole shards, and pins their neighbours. */
@@ -88,7 +91,8 @@ final class ViewScope {
     wanted.addAll(keys);
     for (Range<Slice> range : keys.asRanges()) {
       span = span == null ? range : span.span(range);
-      bytes += Footprint.ITEM_BYTES + SliceRanges.start(range).size() + SliceRanges.end(range).size();
+      bytes +=
+          Footprint.ITEM_BYTES + SliceRanges.start(range).size() + SliceRanges.end(range).size();
     }
     if (bytes > MAX_BYTES) {
       wanted = SliceRanges.minus(SliceRanges.wholeShards(map, wanted, 0), pinned.complement());

@@ -127,7 +127,9 @@ public record CallWork(
     } else {
       LOG.warn("Shard {}: a call failed", shardId, failure);
       call.fail(
-          call.isWrite() ? CallErrors.internal(call, "a write") : CallErrors.ofRead(failure, shardId));
+          call.isWrite()
+              ? CallErrors.internal(call, "a write")
+              : CallErrors.ofRead(failure, shardId));
     }
   }
 
@@ -206,7 +208,8 @@ public record CallWork(
     protected void shed(long retryMillis) {
       end();
       if (!call.shedIfOver(nanoTime.getAsLong())) {
-        call.shed(Shed.WAITING, CallErrors.shed(retryMillis, "too many calls wait for its workers"));
+        call.shed(
+            Shed.WAITING, CallErrors.shed(retryMillis, "too many calls wait for its workers"));
       }
     }
 

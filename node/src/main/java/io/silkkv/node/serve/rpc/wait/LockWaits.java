@@ -20,14 +20,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Makes calls wait in the {@link LockQueue}, for as long as their {@link LockWaitBudget} lasts. A read
- * that waits long is routed again, since its shard may have another leader or owner by now.
+ * Makes calls wait in the {@link LockQueue}, for as long as their {@link LockWaitBudget} lasts. A
+ * read that waits long is routed again, since its shard may have another leader or owner by now.
  * Thread-safe.
  */
 public record LockWaits(LockQueue queue, CallWork work, Consumer<PendingCall> route) {
-  /**
-   * A caller that comes back at once would find the same queue.
-   */
+  /** A caller that comes back at once would find the same queue. */
   private static final int CONFLICT_RETRY_MILLIS = 100;
 
   /** Runs an admitted read once the locks have ended. */
@@ -75,7 +73,8 @@ public record LockWaits(LockQueue queue, CallWork work, Consumer<PendingCall> ro
       Supplier<CompletableFuture<CommandResult>> propose) {
     work.enter(call, Stage.LOCK);
     return queue
-        .inTurn(replica, command, beganNanos(call), () -> waitBudgetNanos(call, work.now()), propose)
+        .inTurn(
+            replica, command, beganNanos(call), () -> waitBudgetNanos(call, work.now()), propose)
         .thenApply(
             outcome -> {
               if (outcome instanceof Outcome.Refused refused) {

@@ -16,7 +16,8 @@ public interface NodeHealth {
   String fault();
 
   /**
-   * Why writes that need space are refused in a shard now; empty when they are not. Cheap: it is asked for every write.
+   * Why writes that need space are refused in a shard now; empty when they are not. Cheap: it is
+   * asked for every write.
    */
   String noSpace(Shard shard);
 

@@ -38,7 +38,8 @@ record Prefetch(PendingCall call, StorageEngine engine, String noSpace) {
   boolean isNeeded(List<ByteString> keys) {
     return !noSpace.isEmpty()
         || keys.size() > MAX_PROBES
-        || keys.stream().anyMatch(key -> engine.probe(ByteStrings.slice(key)) instanceof Probe.Unknown);
+        || keys.stream()
+            .anyMatch(key -> engine.probe(ByteStrings.slice(key)) instanceof Probe.Unknown);
   }
 
   /**
@@ -49,7 +50,8 @@ record Prefetch(PendingCall call, StorageEngine engine, String noSpace) {
    */
   void run(RequestQueues workers) {
     List<Runnable> reads = new ArrayList<>();
-    WriteCommands.keyConditions(call.write()).forEach(condition -> reads.add(() -> read(condition)));
+    WriteCommands.keyConditions(call.write())
+        .forEach(condition -> reads.add(() -> read(condition)));
     workers.readTogether(List.copyOf(reads));
     // Afterwards, because mutations mostly name the same keys, whose blocks are cached by now.
     reads.clear();

@@ -149,7 +149,9 @@ public final class WriteCommands {
     }
     return Stream.concat(
             keyConditions(request).map(io.silkkv.v1.Condition::getKey),
-            request.getMutationsList().stream().filter(WriteCommands::readsItsKey).map(Routing::key))
+            request.getMutationsList().stream()
+                .filter(WriteCommands::readsItsKey)
+                .map(Routing::key))
         .toList();
   }
 

@@ -124,7 +124,8 @@ public class WriteProposer {
   }
 
   /** Proposes a command once its keys are free, and again whenever it meets a new lock. */
-  protected final void whenUnlocked(PendingCall call, Shard shard, Replica replica, Command command) {
+  protected final void whenUnlocked(
+      PendingCall call, Shard shard, Replica replica, Command command) {
     Supplier<CompletableFuture<CommandResult>> attempt =
         () -> {
           CompletableFuture<CommandResult> outcome = log(call, replica, command);

@@ -143,11 +143,10 @@ class ScanPagesTest {
     assertThat(stretchesOfAPage("requests.scan-micros=8ms")).isEqualTo(3);
   }
 
-  /**
-   * The page has 20 ms, and each reading of the clock takes a tenth of a millisecond.
-   */
+  /** The page has 20 ms, and each reading of the clock takes a tenth of a millisecond. */
   private int stretchesOfAPage(String... settings) {
-    var slow = new ScanPages(NodeOptions.rpc(Configs.with(settings)), () -> clock.addAndGet(100_000));
+    var slow =
+        new ScanPages(NodeOptions.rpc(Configs.with(settings)), () -> clock.addAndGet(100_000));
     try (PageRead page = begin(slow, scan("", ""))) {
       int stretches = 1;
       while (page.readOn() == null) {

@@ -129,7 +129,8 @@ public final class SimulatedBackups {
               .getData()
               .toByteArray();
       if (!Hashing.sha256().hashBytes(bytes).toString().equals(digest)) {
-        throw new CutFailedException(CutFailedException.Kind.DAMAGED, file.getName() + " has changed");
+        throw new CutFailedException(
+            CutFailedException.Kind.DAMAGED, file.getName() + " has changed");
       }
       copies.put(file.getName(), bytes);
     }

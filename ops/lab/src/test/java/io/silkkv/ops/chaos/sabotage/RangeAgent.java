@@ -19,7 +19,11 @@ public final class RangeAgent {
       case "range-locks-ignored" ->
           change(instrumentation, TRANSACTION + "Access$Keys", "overlaps", Never.class);
       case "pages-seem-older" ->
-          change(instrumentation, "io.silkkv.node.serve.rpc.read.PageRead", "tellSequence", Less.class);
+          change(
+              instrumentation,
+              "io.silkkv.node.serve.rpc.read.PageRead",
+              "tellSequence",
+              Less.class);
       case "versions-off-by-one" ->
           change(instrumentation, TRANSACTION + "Intent", "commitMarker", Less.class);
       case "second-look-blind" -> change(instrumentation, PINS, "changes", NoKeys.class);

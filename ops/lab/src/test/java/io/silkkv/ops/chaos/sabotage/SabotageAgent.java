@@ -95,7 +95,8 @@ public final class SabotageAgent {
       case CUT_WITHOUT_HOLD -> {
         String sink = "io.silkkv.raftsm.propose.HoldingSink";
         change(instrumentation, sink, named("append"), NotHeld.class);
-        change(instrumentation, "io.silkkv.node.serve.backup.BackupCut", named("pin"), LatePin.class);
+        change(
+            instrumentation, "io.silkkv.node.serve.backup.BackupCut", named("pin"), LatePin.class);
       }
       case LIFETIMES_HALVED ->
           change(
@@ -104,7 +105,8 @@ public final class SabotageAgent {
               named("expiresAt"),
               HalfALife.class);
       case CHANGES_DROPPED ->
-          change(instrumentation, "io.silkkv.node.serve.watch.Feed", named("isNew"), Overlooked.class);
+          change(
+              instrumentation, "io.silkkv.node.serve.watch.Feed", named("isNew"), Overlooked.class);
       case RANGE_CONDITIONS_IGNORED ->
           change(
               instrumentation, "io.silkkv.raftsm.apply.RangeChecks", named("holds"), Always.class);

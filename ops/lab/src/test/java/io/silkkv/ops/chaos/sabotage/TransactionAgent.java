@@ -88,7 +88,8 @@ public final class TransactionAgent {
   public static void abort(Object node, Intent intent) throws ReflectiveOperationException {
     if (!intent.committed()) {
       Object decisions = SabotageAgent.read(node, "decisions");
-      Method abort = decisions.getClass().getDeclaredMethod("abort", TransactionAttempt.class, List.class);
+      Method abort =
+          decisions.getClass().getDeclaredMethod("abort", TransactionAttempt.class, List.class);
       abort.setAccessible(true);
       abort.invoke(decisions, intent.attempt(), intent.spans());
     }

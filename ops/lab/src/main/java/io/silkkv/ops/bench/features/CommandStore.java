@@ -140,7 +140,9 @@ record CommandStore(String endpoint) implements Store {
   }
 
   private Process start(String... words) throws IOException {
-    ProcessBuilder command = Launcher.ofThisProcess().command(List.of(words));
+    List<String> line = new ArrayList<>(List.of(words));
+    line.add(words[0].equals("kv") ? 2 : 1, "--deadline=" + PATIENCE.toSeconds());
+    ProcessBuilder command = Launcher.ofThisProcess().command(line);
     // These are for another cluster.
     command.environment().keySet().removeIf(name -> name.matches("SILKKV_(TOKEN|EXPECTED).*"));
     command.environment().put(ConnectionOptions.ENDPOINT_VARIABLE, endpoint);

@@ -141,7 +141,7 @@ record CommandStore(String endpoint) implements Store {
 
   private Process start(String... words) throws IOException {
     List<String> line = new ArrayList<>(List.of(words));
-    line.add(words[0].equals("kv") ? 2 : 1, "--deadline=" + PATIENCE.toSeconds());
+    line.add(words[0].equals("kv") ? 2 : 1, "--deadline=" + TIMEOUT.toSeconds());
     ProcessBuilder command = Launcher.ofThisProcess().command(line);
     // These are for another cluster.
     command.environment().keySet().removeIf(name -> name.matches("SILKKV_(TOKEN|EXPECTED).*"));

@@ -15,6 +15,6 @@ public final class ServerKey {
    */
   public static KeyManager following(Path cert, Path key) {
     var identity = new Reloading<>(List.of(cert, key), () -> TlsIdentity.load(cert, key));
-    return new ReloadingKeyManager(identity::latest);
+    return new ReloadingKey(identity::latest);
   }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * and key in turn, so each identity has its own alias, and the previous one stays available.
  * Thread-safe.
  */
-final class ReloadingKeyManager extends X509ExtendedKeyManager {
+final class ReloadingKey extends X509ExtendedKeyManager {
   private final Supplier<TlsIdentity> source;
 
   // All three are guarded by this.
@@ -22,7 +22,7 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
   private @Nullable TlsIdentity current;
   private @Nullable TlsIdentity previous;
 
-  ReloadingKeyManager(Supplier<TlsIdentity> source) {
+  ReloadingKey(Supplier<TlsIdentity> source) {
     this.source = source;
   }
 

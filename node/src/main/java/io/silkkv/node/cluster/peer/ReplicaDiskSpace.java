@@ -129,15 +129,15 @@ public final class ReplicaDiskSpace {
   }
 
   private void flushWithinFreeSpace(long freeBytes) {
-    long room = freeBytes;
+    long available = freeBytes;
     for (Replica replica : replicas.replicas()) {
       ReplicaState state = replica.state();
       if (state.appliedIndex() <= state.flushedIndex()) {
         continue;
       }
       long needed = 2 * unflushedBytes(replica, state) + FILE_BYTES;
-      if (room >= needed) {
-        room -= needed;
+      if (available >= needed) {
+        available -= needed;
         // The engine itself tells the node when it fails.
         var unused = replica.flush();
       }

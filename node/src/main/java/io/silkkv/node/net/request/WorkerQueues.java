@@ -70,10 +70,11 @@ final class WorkerQueues {
     Tally tally = tally(kind);
     long bytes = request.bytes();
     // A connection that fills a queue must not lock out those that ask for little.
-    int room = request.mayOverfill() ? 2 : 1;
-    boolean fits = queue.waiting.isEmpty() || (queue.bytes + bytes) / room <= options.queueBytes();
+    int factor = request.mayOverfill() ? 2 : 1;
+    boolean fits =
+        queue.waiting.isEmpty() || (queue.bytes + bytes) / factor <= options.queueBytes();
     if (!fits
-        || queue.waiting.size() / room >= options.queueRequests()
+        || queue.waiting.size() / factor >= options.queueRequests()
         || sheds(queue, request, queue.waiting.costAhead(request.connection(), 1), sinceNanos)) {
       tally.refused++;
       return -1;

@@ -126,9 +126,9 @@ final class Sizing {
 
   private record Pool(String name, long bytes, String flag, List<String> violations) {
     /** Returns what fits, so that one mistake is not blamed on the next setting too. */
-    long take(NodeConfig config, Setting<Long> setting, long room) {
+    long take(NodeConfig config, Setting<Long> setting, long available) {
       long wanted = config.get(setting);
-      if (wanted > room) {
+      if (wanted > available) {
         violations.add(
             String.format(
                 Locale.ROOT,
@@ -138,10 +138,10 @@ final class Sizing {
                 sizeText(wanted),
                 name,
                 sizeText(bytes),
-                sizeText(Math.max(0, room)),
+                sizeText(Math.max(0, available)),
                 flag));
       }
-      return Math.min(wanted, room);
+      return Math.min(wanted, available);
     }
   }
 

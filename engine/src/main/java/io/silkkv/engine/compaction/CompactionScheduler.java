@@ -56,7 +56,7 @@ public final class CompactionScheduler {
   /** Guarded by the lock, but for the methods that say otherwise. */
   private final CompactionPicker picker;
 
-  private final CompactionBacklog arrears;
+  private final CompactionBacklog compactionBacklog;
 
   /** What the share said at the last tick, to which this is confined. */
   private boolean wasBehind;
@@ -118,7 +118,7 @@ public final class CompactionScheduler {
     this.callbacks = callbacks;
     this.credit = new CompactionCredit(levels(), clocks.uptimeSeconds());
     this.picker = new CompactionPicker(callbacks.diskSpace());
-    this.arrears = new CompactionBacklog(picker, share);
+    this.compactionBacklog = new CompactionBacklog(picker, share);
     IntStream.range(0, Levels.COUNT).forEach(level -> written.set(level, Written.NONE));
     for (JobPool pool : List.of(JobPool.L0, JobPool.BACKLOG)) {
       for (int i = 0; i < options.get().get(EngineOption.MAX_L0_JOBS); i++) {
@@ -258,17 +258,17 @@ public final class CompactionScheduler {
 
   /** The tables of level 0 that count against its limit. Takes no lock. */
   public int runs() {
-    return arrears.runs(levels());
+    return compactionBacklog.runs(levels());
   }
 
   /** {@link #runs} without those that wait on purpose. Takes no lock. */
   public int pressingRuns() {
-    return arrears.pressingRuns(levels(), options.get());
+    return compactionBacklog.pressingRuns(levels(), options.get());
   }
 
   /** See {@link io.silkkv.engine.scheduler.EngineLoad#l0Fill}. Takes no lock. */
   public double l0Fill() {
-    return arrears.l0Fill(levels(), options.get());
+    return compactionBacklog.l0Fill(levels(), options.get());
   }
 
   /**
@@ -282,7 +282,7 @@ public final class CompactionScheduler {
         () -> {
           CompactionOptions use = options.get();
           return new WriteController.Load(
-              memtables.get(), arrears.sample(levels(), use, damaged.count() > 0), use);
+              memtables.get(), compactionBacklog.sample(levels(), use, damaged.count() > 0), use);
         },
         share);
   }
@@ -372,7 +372,7 @@ public final class CompactionScheduler {
     CompactionJob job = new CompactionJob(place, version, start.partial(), options.get(), live);
     RunningJob work = new RunningJob(job, start, callbacks);
     running.add(work);
-    arrears.started(start.candidate(), work::entriesSeen);
+    compactionBacklog.started(start.candidate(), work::entriesSeen);
     return work;
   }
 
@@ -400,7 +400,8 @@ public final class CompactionScheduler {
     } finally {
       synchronized (lock) {
         running.remove(work);
-        arrears.ended(work.start().candidate(), end == RunningJob.End.COMMITTED, levels());
+        compactionBacklog.ended(
+            work.start().candidate(), end == RunningJob.End.COMMITTED, levels());
         picker.finish(work.start());
       }
       work.release();
@@ -467,6 +468,7 @@ public final class CompactionScheduler {
 
   /** More during a trim. */
   private double urgency() {
-    return Math.max(arrears.urgency(levels(), options.get()), isTrimming() ? TRIM_URGENCY : 0);
+    return Math.max(
+        compactionBacklog.urgency(levels(), options.get()), isTrimming() ? TRIM_URGENCY : 0);
   }
 }

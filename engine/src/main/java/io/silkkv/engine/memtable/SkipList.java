@@ -208,11 +208,11 @@ final class SkipList {
     int at = linkOffset;
     int done = 0;
     while (done < value.length()) {
-      int room = arena.freeValueBytes() - EXTENT_HEADER_BYTES;
-      if (room < 2 * EXTENT_HEADER_BYTES) {
-        room = arena.maxAllocationBytes() - EXTENT_HEADER_BYTES;
+      int free = arena.freeValueBytes() - EXTENT_HEADER_BYTES;
+      if (free < 2 * EXTENT_HEADER_BYTES) {
+        free = arena.maxAllocationBytes() - EXTENT_HEADER_BYTES;
       }
-      int count = Math.min(room, value.length() - done);
+      int count = Math.min(free, value.length() - done);
       int extent = arena.allocateValue(EXTENT_HEADER_BYTES + count);
       from.putInt(at, extent);
       from = arena.slab(extent);

@@ -45,7 +45,7 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
   private final Path directory;
   private final Fetcher fetcher;
   private final VersionEdit.Flushed flushed;
-  private final Map<TableMetadata, KeyRange> tables = new LinkedHashMap<>();
+  private final Map<TableMetadata, RebuildRange> tables = new LinkedHashMap<>();
   private final BlockCache cache = new BlockCache(CACHE_BYTES);
   private final Map<TableMetadata, Table> open = new LinkedHashMap<>();
 
@@ -63,10 +63,10 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
    * @param intact null unless some blocks are corrupt
    */
   private record Table(
-      Optional<SSTableReader> reader, @Nullable IntactBlocks intact, List<KeyRange> gaps) {
-    Stream<InternalIterator> entries(KeyRange part) {
+      Optional<SSTableReader> reader, @Nullable IntactBlocks intact, List<RebuildRange> gaps) {
+    Stream<InternalIterator> entries(RebuildRange part) {
       // A patch asks for each lost value by its key. A read-ahead would be wasted every time.
-      boolean oneKey = part.end().equals(KeyRange.after(part.start()));
+      boolean oneKey = part.end().equals(RebuildRange.after(part.start()));
       return reader.stream()
           .map(file -> intact == null ? file.iterator(WHY, oneKey) : intact.iterator());
     }
@@ -83,7 +83,7 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
     this.flushed = state.flushed();
     state.levels().byLevel().stream()
         .flatMap(List::stream)
-        .forEach(table -> tables.put(table, KeyRange.of(table)));
+        .forEach(table -> tables.put(table, RebuildRange.of(table)));
   }
 
   VersionEdit.Flushed flushed() {
@@ -96,10 +96,10 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
   }
 
   /** A range that holds all its keys. */
-  public KeyRange allKeys() {
-    return new KeyRange(
+  public RebuildRange allKeys() {
+    return new RebuildRange(
         Slice.EMPTY,
-        tables.values().stream().map(KeyRange::end).max(Slice::compareTo).orElse(Slice.EMPTY));
+        tables.values().stream().map(RebuildRange::end).max(Slice::compareTo).orElse(Slice.EMPTY));
   }
 
   @Override
@@ -108,29 +108,29 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
   }
 
   @Override
-  public void scan(KeyRange range, EngineCopy.Visitor visitor)
+  public void scan(RebuildRange range, EngineCopy.Visitor visitor)
       throws IOException, InterruptedException {
     Slice from = range.start();
     while (range.contains(from)) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      from = scanFirstPart(new KeyRange(from, range.end()), visitor);
+      from = scanFirstPart(new RebuildRange(from, range.end()), visitor);
     }
   }
 
   /** Scans up to the next bound of a table or gap, and returns that bound. */
-  private Slice scanFirstPart(KeyRange range, EngineCopy.Visitor visitor)
+  private Slice scanFirstPart(RebuildRange range, EngineCopy.Visitor visitor)
       throws IOException, InterruptedException {
     Slice from = range.start();
     openTablesAt(from);
-    KeyRange part = range;
-    for (KeyRange table : tables.values()) {
+    RebuildRange part = range;
+    for (RebuildRange table : tables.values()) {
       part = part.cutBy(table);
     }
     long newestLost = -1;
     for (var table : open.entrySet()) {
-      for (KeyRange gap : table.getValue().gaps()) {
+      for (RebuildRange gap : table.getValue().gaps()) {
         part = part.cutBy(gap);
         if (gap.contains(from)) {
           newestLost = Math.max(newestLost, table.getKey().largestSequence());
@@ -140,7 +140,7 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
     RangeDeletions deleted = deletionsIn(part);
     if (newestLost >= 0) {
       for (RangeDeletion deletion : deleted.deletions()) {
-        part = part.cutBy(new KeyRange(deletion.start(), deletion.end()));
+        part = part.cutBy(new RebuildRange(deletion.start(), deletion.end()));
       }
     }
     // Whatever a gap held does not matter under a newer range tombstone.
@@ -152,7 +152,7 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
     return part.end();
   }
 
-  private RangeDeletions deletionsIn(KeyRange part) {
+  private RangeDeletions deletionsIn(RebuildRange part) {
     return RangeDeletions.merged(
         open.values().stream()
             .flatMap(table -> table.reader().stream())
@@ -160,7 +160,7 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
             .toList());
   }
 
-  private void merge(KeyRange part, RangeDeletions deleted, EngineCopy.Visitor visitor)
+  private void merge(RebuildRange part, RangeDeletions deleted, EngineCopy.Visitor visitor)
       throws IOException, InterruptedException {
     try (InternalIterator entries =
         new MergingIterator(
@@ -193,7 +193,7 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
         if (value.isPresent()) {
           visitor.value(key, entry.sequence(), reference.expiresAt(), value.get());
         } else {
-          visitor.unreadable(new KeyRange(key, KeyRange.after(key)), entry.sequence());
+          visitor.unreadable(new RebuildRange(key, RebuildRange.after(key)), entry.sequence());
         }
       }
     }
@@ -234,7 +234,7 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
     Optional<SSTableReader> reader = openFile(table.number(), table.listing());
     if (reader.isEmpty() || !isListedAs(table, reader.get().properties())) {
       reader.ifPresent(SSTableReader::close);
-      return new Table(Optional.empty(), null, List.of(KeyRange.of(table)));
+      return new Table(Optional.empty(), null, List.of(RebuildRange.of(table)));
     }
     try {
       reader.get().verify(WHY, (key, value) -> {});
@@ -253,10 +253,10 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
         && found.largest().equals(table.largest());
   }
 
-  private static KeyRange keysOf(IntactBlocks.Gap gap) {
-    return new KeyRange(
-        gap.after() == null ? Slice.EMPTY : KeyRange.after(gap.after()),
-        KeyRange.after(gap.upTo()));
+  private static RebuildRange keysOf(IntactBlocks.Gap gap) {
+    return new RebuildRange(
+        gap.after() == null ? Slice.EMPTY : RebuildRange.after(gap.after()),
+        RebuildRange.after(gap.upTo()));
   }
 
   private Optional<SSTableReader> openFile(long number, SSTableReader.Listing listing)

@@ -11,7 +11,7 @@ public interface EngineCopy {
   /**
    * Reports the newest value of each key in a range, also an expired one, and what is unreadable.
    */
-  void scan(KeyRange range, Visitor visitor) throws IOException, InterruptedException;
+  void scan(RebuildRange range, Visitor visitor) throws IOException, InterruptedException;
 
   /** Is called in key order. */
   interface Visitor {
@@ -25,7 +25,7 @@ public interface EngineCopy {
     /**
      * @param version if the range is one key that only lacks its value: its version; otherwise 0
      */
-    void unreadable(KeyRange range, long version) throws IOException, InterruptedException;
+    void unreadable(RebuildRange range, long version) throws IOException, InterruptedException;
   }
 
   /** This copy, with its unreadable keys taken from another one wherever both must be equal. */

@@ -14,7 +14,7 @@ record PatchedCopy(EngineCopy base, EngineCopy patch) implements EngineCopy {
   }
 
   @Override
-  public void scan(KeyRange range, EngineCopy.Visitor visitor)
+  public void scan(RebuildRange range, EngineCopy.Visitor visitor)
       throws IOException, InterruptedException {
     base.scan(
         range,
@@ -25,14 +25,14 @@ record PatchedCopy(EngineCopy base, EngineCopy patch) implements EngineCopy {
           }
 
           @Override
-          public void unreadable(KeyRange gap, long version)
+          public void unreadable(RebuildRange gap, long version)
               throws IOException, InterruptedException {
             fill(gap, version, visitor);
           }
         });
   }
 
-  private void fill(KeyRange gap, long version, EngineCopy.Visitor visitor)
+  private void fill(RebuildRange gap, long version, EngineCopy.Visitor visitor)
       throws IOException, InterruptedException {
     if (version != 0) {
       OneVersion wanted = new OneVersion(version, visitor);
@@ -68,6 +68,6 @@ record PatchedCopy(EngineCopy base, EngineCopy patch) implements EngineCopy {
     }
 
     @Override
-    public void unreadable(KeyRange range, long version) {}
+    public void unreadable(RebuildRange range, long version) {}
   }
 }

@@ -51,7 +51,7 @@ public record Rebuilder(
    * @throws IOException also when a key is unreadable, or the disk has no space
    */
   public void write(
-      CheckpointCopy original, EngineCopy patched, KeyRange keys, long bytes, Path target)
+      CheckpointCopy original, EngineCopy patched, RebuildRange keys, long bytes, Path target)
       throws IOException {
     long free = diskSpace.available().atMost();
     if (free < bytes) {
@@ -112,7 +112,7 @@ public record Rebuilder(
     }
 
     @Override
-    public void unreadable(KeyRange range, long version) throws IOException {
+    public void unreadable(RebuildRange range, long version) throws IOException {
       throw new IOException("the rebuild found more unreadable keys");
     }
 

@@ -10,15 +10,15 @@ public final class UnreadableKeys implements EngineCopy.Visitor {
   /** Further ranges are not listed. A later search finds them, once these are readable. */
   private static final int MAX_RANGES = 1_000;
 
-  private final List<KeyRange> found = new ArrayList<>();
+  private final List<RebuildRange> found = new ArrayList<>();
 
   private UnreadableKeys() {}
 
   /** The first unreadable parts of some ranges, which are in key order. */
-  public static List<KeyRange> in(EngineCopy copy, List<KeyRange> ranges)
+  public static List<RebuildRange> in(EngineCopy copy, List<RebuildRange> ranges)
       throws IOException, InterruptedException {
     UnreadableKeys search = new UnreadableKeys();
-    for (KeyRange range : ranges) {
+    for (RebuildRange range : ranges) {
       copy.scan(range, search);
     }
     return List.copyOf(search.found);
@@ -28,10 +28,10 @@ public final class UnreadableKeys implements EngineCopy.Visitor {
   public void value(Slice key, long version, long expiresAt, Slice value) {}
 
   @Override
-  public void unreadable(KeyRange range, long version) {
+  public void unreadable(RebuildRange range, long version) {
     int last = found.size() - 1;
     if (last >= 0 && found.get(last).end().equals(range.start())) {
-      found.set(last, new KeyRange(found.get(last).start(), range.end()));
+      found.set(last, new RebuildRange(found.get(last).start(), range.end()));
     } else if (found.size() < MAX_RANGES) {
       found.add(range);
     }

@@ -14,17 +14,17 @@ public record ViewCopy(ReadView view) implements EngineCopy {
   }
 
   @Override
-  public void scan(KeyRange range, EngineCopy.Visitor visitor)
+  public void scan(RebuildRange range, EngineCopy.Visitor visitor)
       throws IOException, InterruptedException {
     Slice from = range.start();
     try (Cursor cursor = view.stored(range.start(), range.end())) {
       for (cursor.first(); cursor.valid(); cursor.next()) {
         visitor.value(cursor.key(), cursor.version(), cursor.expiresAt(), cursor.value());
-        from = KeyRange.after(cursor.key());
+        from = RebuildRange.after(cursor.key());
       }
     } catch (CorruptionException e) {
       if (range.contains(from)) {
-        visitor.unreadable(new KeyRange(from, range.end()), 0);
+        visitor.unreadable(new RebuildRange(from, range.end()), 0);
       }
     }
   }

@@ -17,7 +17,7 @@ final class ModelPicker {
   private final SpaceBudget.Share share = new SpaceBudget.Share();
   private final CompactionCredit economy;
   private final CompactionPicker picker;
-  private final CompactionBacklog arrears;
+  private final CompactionBacklog compactionBacklog;
   private boolean wasBehind;
 
   ModelPicker(ModelTree tree, CompactionOptions options, DiskSpace diskSpace) {
@@ -26,7 +26,7 @@ final class ModelPicker {
     this.diskSpace = diskSpace;
     this.economy = new CompactionCredit(tree.levels(), 0);
     this.picker = new CompactionPicker(diskSpace);
-    this.arrears = new CompactionBacklog(picker, share);
+    this.compactionBacklog = new CompactionBacklog(picker, share);
   }
 
   /** Returns whether to pick a job. */
@@ -42,8 +42,8 @@ final class ModelPicker {
     picker.noteFlush();
   }
 
-  CompactionBacklog arrears() {
-    return arrears;
+  CompactionBacklog compactionBacklog() {
+    return compactionBacklog;
   }
 
   WriteController.Account account(
@@ -51,7 +51,7 @@ final class ModelPicker {
     return rates.account(
         () ->
             new WriteController.Load(
-                memtables.get(), arrears.sample(tree.levels(), options, false), options),
+                memtables.get(), compactionBacklog.sample(tree.levels(), options, false), options),
         share);
   }
 
@@ -78,7 +78,7 @@ final class ModelPicker {
       share.compactedLevelZero(origins);
     }
     economy.charge(job.candidate().job(), done);
-    arrears.ended(job.candidate(), done > 0, tree.levels());
+    compactionBacklog.ended(job.candidate(), done > 0, tree.levels());
     picker.finish(job);
   }
 }

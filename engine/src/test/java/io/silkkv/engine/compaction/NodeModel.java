@@ -310,7 +310,10 @@ final class NodeModel {
                     .max(
                         Comparator.comparingInt(
                             each ->
-                                (int) each.picker.arrears().urgency(each.tree.levels(), options)))
+                                (int)
+                                    each.picker
+                                        .compactionBacklog()
+                                        .urgency(each.tree.levels(), options)))
                     .orElseThrow();
         queue.remove(shard);
         start(shard, shard.picker.next(pool, seconds()));
@@ -327,10 +330,12 @@ final class NodeModel {
     if (start != null) {
       ModelTree.Merged merged = shard.tree.merge(start.candidate().job(), start.partial().end());
       IoClass why = start.candidate().isUrgent() ? IoClass.L0 : IoClass.DEEP;
-      CompactionBacklog arrears = shard.picker.arrears();
+      CompactionBacklog compactionBacklog = shard.picker.compactionBacklog();
       JobPool pool = start.candidate().pool();
       DoubleSupplier urgency =
-          () -> CompactionBacklog.urgencyOfJob(pool, arrears.urgency(shard.tree.levels(), options));
+          () ->
+              CompactionBacklog.urgencyOfJob(
+                  pool, compactionBacklog.urgency(shard.tree.levels(), options));
       var work =
           new Work(
               shard,
@@ -338,7 +343,8 @@ final class NodeModel {
               merged,
               volume.begin(why, merged.readBytes() + merged.writtenBytes(), urgency));
       running.add(work);
-      arrears.started(start.candidate(), () -> (long) (work.progress() * merged.readEntries()));
+      compactionBacklog.started(
+          start.candidate(), () -> (long) (work.progress() * merged.readEntries()));
       queues.get(start.candidate().pool()).add(shard);
     }
   }
@@ -458,7 +464,8 @@ final class NodeModel {
       boolean stopped =
           memoryUsed >= setup.memoryBytes
               || waiting.size() >= options.get(EngineOption.MAX_WAITING_MEMTABLES)
-              || picker.arrears().runs(tree.levels()) >= options.get(EngineOption.L0_STOP_WRITES);
+              || picker.compactionBacklog().runs(tree.levels())
+                  >= options.get(EngineOption.L0_STOP_WRITES);
       result.secondsStopped += stopped ? seconds : 0;
       WriteRate rate = account.rate();
       double allowed = rate.bytesPerSecond() * seconds;
@@ -546,7 +553,7 @@ final class NodeModel {
               writtenBytes,
               waitingBytes,
               Math.max(0, options.get(EngineOption.MEMTABLE_BYTES) - activeBytes),
-              picker.arrears().l0Fill(tree.levels(), options),
+              picker.compactionBacklog().l0Fill(tree.levels(), options),
               0,
               false,
               1);

@@ -185,7 +185,7 @@ public final class ConnectionOptions {
     return connect(defaultSeconds, false);
   }
 
-  /** Like {@link #connect()}; a background client's calls yield to those of other clients. */
+  /** Like {@link #connect(int)}; a background client's calls yield to those of other clients. */
   public KvClient connect(int defaultSeconds, boolean background) {
     KvClient client = newClient(defaultSeconds, background);
     try {

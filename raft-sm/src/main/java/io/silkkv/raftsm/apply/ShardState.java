@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  *                                                              an empty end is none)
  *       | version:u8 (5)  length:varint  end  shared:u8  clock  watched-until:varint
  *         session table
- *                                             (it was watched, or a key had a lifetime; level 4)
+ *                                             (it was watched, or a key had a TTL; level 4)
  *       | version:u8 (6)  the same, with {@link Intents} before the session table
  *                                             (it has intents or floors; level 6)
  *       | version:u8 (7)  the same, with {@link WallOrigins} before the intents
- *                                             (it has keys with a lifetime; level 6)
+ *                                             (it has keys with a TTL; level 6)
  *       | version:u8 (8)  the same            (an intent has a touch; level 7)
  *       | version:u8 (9)  the same, with the intents' parts in their second form
  *                                             (an intent has ranges, versions or over 64 parts; level 9)

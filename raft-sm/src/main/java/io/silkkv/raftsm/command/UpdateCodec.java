@@ -16,11 +16,11 @@ import java.util.List;
  *          | 2:u8 key                              (delete)
  *          | 3:u8 key key                          (delete from the first to before the second)
  * update   = mutation
- *          | 4:u8 key value lifetime:varint        (put for a time)
- *          | 5:u8 key lifetime:varint              (touch)
- *          | 6:u8 key delta:u64 lifetime:varint    (increment; two's complement)
+ *          | 4:u8 key value ttl:varint             (put for a time)
+ *          | 5:u8 key ttl:varint                   (touch)
+ *          | 6:u8 key delta:u64 ttl:varint         (increment; two's complement)
  *          | 7:u8 key                              (delete if expired)
- *          | 8:u8 key value                        (put that keeps the lifetime)
+ *          | 8:u8 key value                        (put that keeps the TTL)
  *          | 9:u8 key expires-at:varint sequence:varint    (7, with what the leader has read)
  * </pre>
  */

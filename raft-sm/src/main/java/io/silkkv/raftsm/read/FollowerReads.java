@@ -364,7 +364,7 @@ public final class FollowerReads {
   }
 
   /** What happened so far. */
-  public ReadStatistics statistics() {
-    return new ReadStatistics(rounds.sum(), shared.sum(), refused.sum());
+  public FollowerReadStatistics statistics() {
+    return new FollowerReadStatistics(rounds.sum(), shared.sum(), refused.sum());
   }
 }

@@ -2,7 +2,7 @@ package io.silkkv.raftsm.repair;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.rebuild.KeyRange;
+import io.silkkv.engine.rebuild.RebuildRange;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.ShardSetEntry;
@@ -60,10 +60,10 @@ final class ShardRebuild {
   private final ReplicaStore store;
 
   /** What the last attempt could not read here. The next one reads only that, while it fails. */
-  private List<KeyRange> unreadable = List.of();
+  private List<RebuildRange> unreadable = List.of();
 
   /** What was unreadable when all peers last failed to help. They are not asked for it again. */
-  private List<KeyRange> unrecoverable = List.of();
+  private List<RebuildRange> unrecoverable = List.of();
 
   private String advice = "";
 
@@ -97,15 +97,15 @@ final class ShardRebuild {
       advice = DELETE_ADVICE;
       throw new IOException(UNREADABLE);
     }
-    List<KeyRange> lost = KeyRange.common(unreadable, mappedKeys().stream().toList());
+    List<RebuildRange> lost = RebuildRange.common(unreadable, mappedKeys().stream().toList());
     List<String> failures = new ArrayList<>();
     for (String peer : member.otherVoters()) {
       try {
-        List<KeyRange> left = patchFrom(peer);
+        List<RebuildRange> left = patchFrom(peer);
         if (left.isEmpty()) {
           return;
         }
-        lost = KeyRange.common(lost, left);
+        lost = RebuildRange.common(lost, left);
       } catch (IOException | RuntimeException e) {
         if (unreadable.isEmpty()) {
           // The peer had all keys, so another one would not do better.
@@ -120,7 +120,7 @@ final class ShardRebuild {
   }
 
   /** Returns the keys that the peer cannot read either. If there are none, the store is intact. */
-  private List<KeyRange> patchFrom(String peer) throws IOException, InterruptedException {
+  private List<RebuildRange> patchFrom(String peer) throws IOException, InterruptedException {
     // This fails soon for a dead peer, for whose timeout the shard must not be paused.
     var unused = copies.progress(state.shardSet().group(), peer).join();
     boolean aligns =
@@ -137,7 +137,7 @@ final class ShardRebuild {
       try (StoreRebuild rebuild = begin()) {
         store.steps().resume();
         rebuild.patchBy(remote);
-        List<KeyRange> left = rebuild.unreadable(unreadable);
+        List<RebuildRange> left = rebuild.unreadable(unreadable);
         if (left.isEmpty()) {
           unreadable = List.of();
           rebuild.install(this::isReplayable);
@@ -157,18 +157,18 @@ final class ShardRebuild {
       advice = RECOVER_ADVICE;
       throw new IOException("its files cannot be opened");
     }
-    return store.rebuilds().begin(mappedKeys().map(KeyRange::start).orElse(Slice.EMPTY));
+    return store.rebuilds().begin(mappedKeys().map(RebuildRange::start).orElse(Slice.EMPTY));
   }
 
   /** Empty while the map does not list the shard. No advice may name a key outside this range. */
-  private Optional<KeyRange> mappedKeys() {
+  private Optional<RebuildRange> mappedKeys() {
     Shard shard = state.stores().mapped(store.shardId());
     if (shard == null) {
       return Optional.empty();
     }
     ByteString end = Objects.requireNonNullElse(shard.end(), Limits.BEHIND_ALL_KEYS);
     return Optional.of(
-        new KeyRange(Slice.wrap(shard.start().toByteArray()), Slice.wrap(end.toByteArray())));
+        new RebuildRange(Slice.wrap(shard.start().toByteArray()), Slice.wrap(end.toByteArray())));
   }
 
   private void advanceTo(long index) throws IOException, InterruptedException {
@@ -192,7 +192,7 @@ final class ShardRebuild {
         && (snapshot == null || snapshot.last().index() <= index);
   }
 
-  private void advise(List<KeyRange> lost, boolean allAnswered) throws IOException {
+  private void advise(List<RebuildRange> lost, boolean allAnswered) throws IOException {
     if (!takesDeletes()) {
       advice = RECOVER_ADVICE;
     } else if (!allAnswered || lost.isEmpty()) {
@@ -216,7 +216,7 @@ final class ShardRebuild {
         && shardId != ShardMap.META_SHARD_ID;
   }
 
-  private static String deletion(KeyRange keys) {
+  private static String deletion(RebuildRange keys) {
     HexFormat hex = HexFormat.of();
     boolean open = keys.start().isEmpty();
     String start = open ? "''" : hex.formatHex(keys.start().toByteArray());

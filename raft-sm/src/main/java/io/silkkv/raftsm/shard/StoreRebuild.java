@@ -8,7 +8,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.rebuild.CheckpointCopy;
 import io.silkkv.engine.rebuild.EngineCopy;
-import io.silkkv.engine.rebuild.KeyRange;
+import io.silkkv.engine.rebuild.RebuildRange;
 import io.silkkv.engine.rebuild.UnreadableKeys;
 import io.silkkv.engine.rebuild.ViewCopy;
 import io.silkkv.engine.tools.CheckedDigest;
@@ -34,7 +34,7 @@ public final class StoreRebuild implements AutoCloseable {
   private final CheckpointCopy own;
 
   /** After a split, tables and range tombstones also cover the keys of other shards. */
-  private final KeyRange keys;
+  private final RebuildRange keys;
 
   private EngineCopy patched;
   private @Nullable CheckpointCopy borrowed;
@@ -49,7 +49,7 @@ public final class StoreRebuild implements AutoCloseable {
     this.position = engine.checkpoint(directory);
     this.own = new CheckpointCopy(setup.files(), directory, name -> {});
     Slice end = ShardState.decode(own.attachment(), setup.sessions()).end();
-    this.keys = new KeyRange(start, end == null ? own.allKeys().end() : end);
+    this.keys = new RebuildRange(start, end == null ? own.allKeys().end() : end);
     this.view = engine.view(IoClass.TRANSFER);
     this.patched = own.patchedBy(new ViewCopy(view));
   }
@@ -77,10 +77,10 @@ public final class StoreRebuild implements AutoCloseable {
    *
    * @param suspects where to look; everywhere if empty
    */
-  public List<KeyRange> unreadable(List<KeyRange> suspects)
+  public List<RebuildRange> unreadable(List<RebuildRange> suspects)
       throws IOException, InterruptedException {
     return UnreadableKeys.in(
-        patched, suspects.isEmpty() ? List.of(keys) : KeyRange.common(suspects, List.of(keys)));
+        patched, suspects.isEmpty() ? List.of(keys) : RebuildRange.common(suspects, List.of(keys)));
   }
 
   /**

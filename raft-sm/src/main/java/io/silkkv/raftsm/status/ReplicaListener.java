@@ -40,7 +40,7 @@ public interface ReplicaListener {
   default void serves() {}
 
   /**
-   * A leader that needs a repair is about to give up its lead. Must return fast.
+   * A leader that needs a repair is about to give up its leadership. Must return fast.
    *
    * @param peerIds the voters that answer it, those with most of the log first
    * @return those to try, in order

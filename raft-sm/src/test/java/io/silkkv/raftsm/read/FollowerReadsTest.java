@@ -101,7 +101,7 @@ class FollowerReadsTest {
     answer(10);
     assertThat(slow).isCompletedWithValue(Outcome.TOO_OLD);
     assertThat(patient).isCompletedWithValue(Outcome.CONFIRMED);
-    assertThat(reads.statistics()).isEqualTo(new ReadStatistics(1, 2, 1));
+    assertThat(reads.statistics()).isEqualTo(new FollowerReadStatistics(1, 2, 1));
   }
 
   @Test
@@ -142,7 +142,7 @@ class FollowerReadsTest {
     assertThat(late).isCompletedWithValue(Outcome.CONFIRMED);
     assertThat(later).isCompletedWithValue(Outcome.CONFIRMED);
     assertThat(questions).isEmpty();
-    assertThat(reads.statistics()).isEqualTo(new ReadStatistics(2, 3, 0));
+    assertThat(reads.statistics()).isEqualTo(new FollowerReadStatistics(2, 3, 0));
   }
 
   @Test

@@ -79,7 +79,7 @@ final class SplitRules {
   private void bySize(Shard shard, ShardStatistics statistics, double fill) {
     // The limit doubles each time half of the remaining capacity is used, so the map is never full.
     double limit = round.settings.splitBytes();
-    for (double room = 0.5; room >= 1 - fill && limit < Long.MAX_VALUE; room /= 2) {
+    for (double free = 0.5; free >= 1 - fill && limit < Long.MAX_VALUE; free /= 2) {
       limit *= 2;
     }
     String has = "has " + QuantityText.bytes((double) statistics.bytes());

@@ -379,8 +379,8 @@ public final class StatusReport {
     }
   }
 
-  private static double known(double figure) {
-    return Double.isNaN(figure) ? 0 : figure;
+  private static double known(double value) {
+    return Double.isNaN(value) ? 0 : value;
   }
 
   /** A new role gets its name in the contract on purpose, not by its Java name. */

@@ -26,7 +26,7 @@ final class OwnLoad {
 
   // Shares of the allowed CPUs. A node that is starved from outside reaches neither.
   private static final double FAIR_SHARE = 0.25;
-  private static final double MOST_SHARE = 2.0 / 3;
+  private static final double MAX_SHARE = 2.0 / 3;
 
   /** A round trip may wait for this many turns of an event loop: to start, send, read and end. */
   private static final int TURNS_PER_ROUND_TRIP = 4;
@@ -82,7 +82,7 @@ final class OwnLoad {
       diskLoadedUntil = samples + DRAIN_SAMPLES;
     }
     addReads(sample.reads());
-    if (uses(load.overloaded() ? FAIR_SHARE : MOST_SHARE)) {
+    if (uses(load.overloaded() ? FAIR_SHARE : MAX_SHARE)) {
       shortOfCpuUntil = samples + DRAIN_SAMPLES;
     }
     if (load.overloaded() && couldBeOverloadedByCalls()) {
@@ -92,14 +92,14 @@ final class OwnLoad {
 
   /**
    * Each sign of a queue misleads alone. A busy node may have bad files, a disk probe waits for a
-   * bad disk too, and reads look crowded where only some files are slow.
+   * bad disk too, and reads look saturated where only some files are slow.
    */
   private void addReads(ReadTimes.Statistics reads) {
     int millis = HealthSampler.millis(reads.nanos());
     if (millis < QUEUE_MILLIS) {
       return;
     }
-    if (reads.crowded()) {
+    if (reads.saturated()) {
       if (samples > crowdedUntil) {
         probingUntil = samples + PROBING_SAMPLES;
       }
@@ -107,7 +107,7 @@ final class OwnLoad {
     }
     boolean loaded = samples <= diskLoadedUntil;
     boolean queued =
-        reads.crowded()
+        reads.saturated()
             ? loaded || reads.diskProbesWaited() || reads.allWaited() || samples <= probingUntil
             : loaded && reads.diskProbesWaited();
     if (queued) {

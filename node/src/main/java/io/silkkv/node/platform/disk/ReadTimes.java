@@ -39,13 +39,13 @@ public final class ReadTimes {
    *
    * @param nanos the delay of those that ended or are stuck; 0 without any
    * @param probeNanos that of the latest probe of an SST file; below 0 without such a file
-   * @param crowded the volume served as many as a healthy disk does, and far more quickly when few
-   *     were under way
+   * @param saturated the volume served as many as a healthy disk does, and far more quickly when
+   *     few were under way
    * @param allWaited even the quickest took half as long
    * @param diskProbesWaited the same delay has lately met the disk probe, which has its own file
    */
   public record Statistics(
-      long nanos, long probeNanos, boolean crowded, boolean allWaited, boolean diskProbesWaited) {
+      long nanos, long probeNanos, boolean saturated, boolean allWaited, boolean diskProbesWaited) {
     /** Of a volume without SST files. */
     public static final Statistics NONE = new Statistics(0, -1, false, false, false);
 

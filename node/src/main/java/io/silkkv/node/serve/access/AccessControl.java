@@ -144,7 +144,7 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
   public HttpGate.Verdict check(
       String route, Peer peer, @Nullable String authorization, SocketAddress remote) {
     Principal caller = new Principal(checks, route, peer, authorization, remote, RelayHeaders.NONE);
-    return new HttpGate.Verdict(caller.refusal(Permission.of(route)), caller.isAdmin());
+    return new HttpGate.Verdict(caller.refusal(RequiredPermission.of(route)), caller.isAdmin());
   }
 
   @Override
@@ -159,7 +159,7 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
             headers.get(BearerToken.HEADER),
             call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
             RelayHeaders.of(call.getMethodDescriptor(), headers));
-    Permission permission = Permission.of(method);
+    RequiredPermission permission = RequiredPermission.of(method);
     ErrorDetail refusal = caller.refusal(permission);
     if (refusal != null) {
       StatusRuntimeException error = KvErrors.toStatus(refusal);
@@ -167,15 +167,15 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
       return new ServerCall.Listener<>() {};
     }
     Context context = Context.current().withValue(Principal.CURRENT, caller);
-    if (Permission.isMasked(method) && !caller.isNode()) {
+    if (RequiredPermission.isMasked(method) && !caller.isNode()) {
       MaskedCall<Q, R> masked = new MaskedCall<>(call, caller);
       return masked.listen(Contexts.interceptCall(context, masked, headers, next));
     }
-    if (permission != Permission.ADMIN) {
+    if (permission != RequiredPermission.ADMIN) {
       return Contexts.interceptCall(context, call, headers, next);
     }
     AdminCall<Q, R> admin =
-        new AdminCall<>(call, caller, Permission.isAudited(method) ? audit : null);
+        new AdminCall<>(call, caller, RequiredPermission.isAudited(method) ? audit : null);
     return admin.listen(Contexts.interceptCall(context, admin, headers, next));
   }
 

@@ -190,7 +190,7 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
               }
             });
     User user = caller.user();
-    if (on && !caller.isNode() && (user == null || user.lacks(Permission.ADMIN) != null)) {
+    if (on && !caller.isNode() && (user == null || user.lacks(RequiredPermission.ADMIN) != null)) {
       throw new IllegalArgumentException(
           "this would lock you out; call with the certificate or token of an admin, such as root");
     }
@@ -227,7 +227,7 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
 
     AccessRules rules = store.await(cache.refresh()).rules();
     // An earlier change in the queue may have removed the caller.
-    ErrorDetail refusal = caller.refusal(Permission.ADMIN);
+    ErrorDetail refusal = caller.refusal(RequiredPermission.ADMIN);
     if (refusal != null) {
       throw KvErrors.toStatus(refusal);
     }

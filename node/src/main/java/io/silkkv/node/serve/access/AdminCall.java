@@ -57,7 +57,7 @@ final class AdminCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
       @Override
       public void onHalfClose() {
         // The call runs only now, which its client can put off.
-        ErrorDetail refusal = caller.refusal(Permission.ADMIN);
+        ErrorDetail refusal = caller.refusal(RequiredPermission.ADMIN);
         if (refusal == null) {
           super.onHalfClose();
         } else {

@@ -105,7 +105,7 @@ public final class Principal {
     Identity identity = identity();
     User user = validUser(identity);
     boolean allowed =
-        isUnrestricted(identity) || (user != null && user.lacks(Permission.ADMIN) == null);
+        isUnrestricted(identity) || (user != null && user.lacks(RequiredPermission.ADMIN) == null);
     return isNode() || (identity.policy().confirmed() && allowed);
   }
 
@@ -135,13 +135,13 @@ public final class Principal {
   }
 
   /** Why it may not make its call; null when it may. */
-  @Nullable ErrorDetail refusal(Permission permission) {
-    if (permission == Permission.PUBLIC || isNode()) {
+  @Nullable ErrorDetail refusal(RequiredPermission permission) {
+    if (permission == RequiredPermission.PUBLIC || isNode()) {
       return null;
     }
     Identity identity = identity();
     AccessPolicy policy = identity.policy();
-    if (permission == Permission.NODE) {
+    if (permission == RequiredPermission.NODE) {
       // While plaintext is accepted, a node may come without its certificate.
       return peer instanceof Peer.Plaintext
               && !policy.rules().getEnabled()
@@ -151,7 +151,7 @@ public final class Principal {
     }
     User user = validUser(identity);
     boolean allowed = isUnrestricted(identity) || (user != null && user.lacks(permission) == null);
-    if (!policy.confirmed() && (!allowed || permission == Permission.ADMIN)) {
+    if (!policy.confirmed() && (!allowed || permission == RequiredPermission.ADMIN)) {
       return NOT_READ_YET;
     }
     if (allowed) {
@@ -171,7 +171,7 @@ public final class Principal {
         || request.hasReadIndex()
         || request.hasPart()
         || request.hasPin()) {
-      return refusal(Permission.NODE);
+      return refusal(RequiredPermission.NODE);
     }
     Identity identity = identity();
     if (!identity.policy().confirmed()) {

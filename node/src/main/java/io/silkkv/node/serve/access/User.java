@@ -60,7 +60,7 @@ record User(
   }
 
   /** The permission that it lacks, in words; null when it has it. */
-  @Nullable String lacks(Permission permission) {
+  @Nullable String lacks(RequiredPermission permission) {
     return switch (permission) {
       case PUBLIC, USER -> null;
       case MONITOR -> roles.contains(MONITOR) || roles.contains(ADMIN) ? null : "the role monitor";
@@ -89,7 +89,7 @@ record User(
       case SCAN -> toScan(call.getScan().getStart(), call.getScan().getEnd());
       case COMMIT -> toWrite(call.getCommit());
       case SNAPSHOT_GET -> first(call.getSnapshotGet().getKeysList(), this::toRead);
-      case READ_INDEX, PART, PIN -> lacks(Permission.NODE);
+      case READ_INDEX, PART, PIN -> lacks(RequiredPermission.NODE);
       case OPEN_VIEW, RELEASE_VIEW, CALL_NOT_SET -> null;
     };
   }

@@ -59,7 +59,7 @@ import io.silkkv.node.serve.transaction.LockQueue;
 import io.silkkv.node.serve.transaction.Transactions;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.propose.WriteLanes;
-import io.silkkv.raftsm.read.ReadStatistics;
+import io.silkkv.raftsm.read.FollowerReadStatistics;
 import io.silkkv.raftsm.replica.LocalGroup;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.runtime.PeriodicTask;
@@ -357,7 +357,7 @@ public final class DataPlane implements AutoCloseable {
   }
 
   /** What reads at followers cost. */
-  public ReadStatistics readFigures() {
+  public FollowerReadStatistics readFigures() {
     return readTotals.get();
   }
 

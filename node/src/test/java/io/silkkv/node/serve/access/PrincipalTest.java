@@ -91,8 +91,8 @@ class PrincipalTest {
   void rulesFromBeforeTheStartOnlyAllowMonitoring(boolean enforced) {
     policy = new AccessPolicy(RULES, enforced, false);
     Principal root = caller(new Peer.Client("root"), null);
-    assertThat(root.refusal(Permission.MONITOR)).isNull();
-    assertThat(root.refusal(Permission.ADMIN).getReason()).isEqualTo(Reason.UNAVAILABLE);
+    assertThat(root.refusal(RequiredPermission.MONITOR)).isNull();
+    assertThat(root.refusal(RequiredPermission.ADMIN).getReason()).isEqualTo(Reason.UNAVAILABLE);
     assertThat(get(root).getReason()).isEqualTo(Reason.UNAVAILABLE);
   }
 
@@ -208,7 +208,9 @@ class PrincipalTest {
 
   @Test
   void anUnlistedCallIsClosed() {
-    assertThat(caller(new Peer.Client("root"), null).refusal(Permission.of("new.Service/Call")))
+    assertThat(
+            caller(new Peer.Client("root"), null)
+                .refusal(RequiredPermission.of("new.Service/Call")))
         .isNotNull();
   }
 }

@@ -100,7 +100,6 @@ class ChaosIT {
   void fiveProcessesKeepEveryPromiseUnderDelaysAndDamage(@TempDir Path dir) throws Exception {
     runOnFiveProcesses(
         dir,
-        "damage",
         "delay",
         "loss",
         "thin-links",
@@ -118,7 +117,6 @@ class ChaosIT {
   void fiveProcessesKeepEveryPromiseWhileShardsChange(@TempDir Path dir) throws Exception {
     runOnFiveProcesses(
         dir,
-        "change",
         "transfers",
         "refusing-leader",
         "replicas",
@@ -132,7 +130,7 @@ class ChaosIT {
         "kill-in-move");
   }
 
-  private void runOnFiveProcesses(Path dir, String name, String... nemeses) throws Exception {
+  private void runOnFiveProcesses(Path dir, String... nemeses) throws Exception {
     try (ProcessCluster cluster =
         ProcessCluster.open(
             dir.resolve("cluster"),

@@ -11,8 +11,8 @@ import io.silkkv.ops.bench.all.Kinds;
 import io.silkkv.ops.bench.all.Pages;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Measurement;
+import io.silkkv.ops.bench.report.MedianRounds;
 import io.silkkv.ops.bench.report.ReportJson;
-import io.silkkv.ops.bench.report.Rounds;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -83,7 +83,8 @@ class BenchAllCommandTest {
     save(
         section,
         "report.json",
-        ReportJson.encode(Rounds.report("silkkv", "now", MachineFacts.read(0), List.of(rounds))));
+        ReportJson.encode(
+            MedianRounds.report("silkkv", "now", MachineFacts.read(0), List.of(rounds))));
   }
 
   @Test

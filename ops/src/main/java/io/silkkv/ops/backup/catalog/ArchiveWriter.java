@@ -14,33 +14,33 @@ import java.util.function.UnaryOperator;
  */
 public final class ArchiveWriter implements AutoCloseable {
   private final BackupCatalog catalog;
-  private final Lease lease;
+  private final BackupLock ownLock;
   private final AtomicLong segments = new AtomicLong();
 
   ArchiveWriter(BackupCatalog catalog) {
     this.catalog = catalog;
-    this.lease = Lease.take(catalog.store(), Lease.Kind.FOLLOW, catalog.runtime());
+    this.ownLock = BackupLock.take(catalog.store(), BackupLock.Kind.FOLLOW, catalog.runtime());
     boolean begun = false;
     try {
       catalog.establish();
-      var unused = lease.writeAndList();
+      var unused = ownLock.writeAndList();
       begun = true;
     } catch (IOException e) {
       throw catalog.failure("write to", e);
     } finally {
       if (!begun) {
-        lease.close();
+        ownLock.close();
       }
     }
   }
 
   public String run() {
-    return lease.id();
+    return ownLock.id();
   }
 
   /** Whether a prune may have taken this run for dead. */
   public boolean hasLapsed() {
-    return lease.lapsed();
+    return ownLock.lapsed();
   }
 
   /**
@@ -68,6 +68,6 @@ public final class ArchiveWriter implements AutoCloseable {
 
   @Override
   public void close() {
-    lease.close();
+    ownLock.close();
   }
 }

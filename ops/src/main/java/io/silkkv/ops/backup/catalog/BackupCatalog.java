@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * backups/ID.json   a {@link Description}; written last, so a backup is complete or absent
  * files/SHA256      a file of any number of backups; see also {@link TinkEncryption}
- * locks/NAME        a {@link Lease}
+ * locks/NAME        a {@link BackupLock}
  * ID                see {@link BackupIds}
  * </pre>
  *
@@ -297,12 +297,12 @@ public final class BackupCatalog implements AutoCloseable {
   public BackupWriter begin(Consumer<String> notices) {
     establish();
     try {
-      Lease lease = Lease.take(store, Lease.Kind.BACKUP, runtime);
+      BackupLock ownLock = BackupLock.take(store, BackupLock.Kind.BACKUP, runtime);
       try {
-        lease.awaitNoPrune("", notices);
-        return new BackupWriter(this, ids(), lease, notices);
+        ownLock.awaitNoPrune("", notices);
+        return new BackupWriter(this, ids(), ownLock, notices);
       } catch (IOException | RuntimeException e) {
-        lease.close();
+        ownLock.close();
         throw e;
       }
     } catch (IOException e) {

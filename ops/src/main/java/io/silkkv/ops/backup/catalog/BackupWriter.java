@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 public final class BackupWriter implements AutoCloseable {
   private final BackupCatalog catalog;
   private final List<String> earlierIds;
-  private final Lease lease;
+  private final BackupLock ownLock;
   private final Consumer<String> notices;
 
   private final StoredFiles before;
@@ -28,11 +28,11 @@ public final class BackupWriter implements AutoCloseable {
   private final Set<String> uploaded = ConcurrentHashMap.newKeySet();
 
   BackupWriter(
-      BackupCatalog catalog, List<String> earlierIds, Lease lease, Consumer<String> notices)
+      BackupCatalog catalog, List<String> earlierIds, BackupLock ownLock, Consumer<String> notices)
       throws IOException {
     this.catalog = catalog;
     this.earlierIds = earlierIds;
-    this.lease = lease;
+    this.ownLock = ownLock;
     this.notices = notices;
     this.before = catalog.files();
   }
@@ -81,7 +81,7 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   private void confirm(Backup backup) throws IOException {
-    lease.awaitNoPrune("", notices);
+    ownLock.awaitNoPrune("", notices);
     // The keys of the destination may have changed since the backup began.
     var unused = catalog.ids();
     StoredFiles stored = catalog.files();
@@ -104,7 +104,7 @@ public final class BackupWriter implements AutoCloseable {
 
   @Override
   public void close() {
-    lease.close();
+    ownLock.close();
   }
 
   /** A file on its way. Closing drops it unless it is finished. Not buffered, not thread-safe. */

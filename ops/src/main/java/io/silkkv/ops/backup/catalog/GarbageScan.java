@@ -124,7 +124,7 @@ final class GarbageScan {
    * @param runs as of before the locks
    * @param locks as of before this was made
    */
-  Pruning.Garbage sweep(Set<String> runs, Lease.Locks locks, ObjectStore.Sink<String> paths)
+  Pruning.Garbage sweep(Set<String> runs, BackupLock.Locks locks, ObjectStore.Sink<String> paths)
       throws IOException {
     for (var file : files.entrySet()) {
       paths.accept(file.getKey());
@@ -134,7 +134,8 @@ final class GarbageScan {
     for (String run : runs) {
       ends.put(
           run,
-          firstNeeded.getOrDefault(run, locks.held(Lease.Kind.FOLLOW, run) ? 0 : Long.MAX_VALUE));
+          firstNeeded.getOrDefault(
+              run, locks.held(BackupLock.Kind.FOLLOW, run) ? 0 : Long.MAX_VALUE));
     }
     List<ObjectStore.Range> ranges = new ArrayList<>();
     ends.forEach(

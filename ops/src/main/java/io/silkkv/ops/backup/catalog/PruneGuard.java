@@ -9,10 +9,10 @@ import java.util.function.Consumer;
  * come first, so read the backup only once it is held. Thread-safe.
  */
 public final class PruneGuard implements AutoCloseable {
-  private final Lease lease;
+  private final BackupLock ownLock;
 
-  private PruneGuard(Lease lease) {
-    this.lease = lease;
+  private PruneGuard(BackupLock ownLock) {
+    this.ownLock = ownLock;
   }
 
   /**
@@ -20,9 +20,9 @@ public final class PruneGuard implements AutoCloseable {
    * says so.
    */
   public static PruneGuard toRead(BackupCatalog catalog, String id, Consumer<String> notices) {
-    Lease lease = Lease.take(catalog, Lease.Kind.READ, id);
+    BackupLock ownLock = BackupLock.take(catalog, BackupLock.Kind.READ, id);
     try {
-      lease.awaitNoPrune(id, notices);
+      ownLock.awaitNoPrune(id, notices);
     } catch (IOException e) {
       notices.accept(
           "cannot lock "
@@ -31,7 +31,7 @@ public final class PruneGuard implements AutoCloseable {
               + UserFiles.reason(e)
               + "), so a prune could delete what this command reads");
     }
-    return new PruneGuard(lease);
+    return new PruneGuard(ownLock);
   }
 
   /**
@@ -40,18 +40,18 @@ public final class PruneGuard implements AutoCloseable {
    * @throws OpsException if the destination does not take the lock
    */
   public static PruneGuard asBase(BackupCatalog catalog, String id, Consumer<String> notices) {
-    Lease lease = Lease.take(catalog, Lease.Kind.BASE, id);
+    BackupLock ownLock = BackupLock.take(catalog, BackupLock.Kind.BASE, id);
     try {
-      lease.awaitNoPrune(id, notices);
-      return new PruneGuard(lease);
+      ownLock.awaitNoPrune(id, notices);
+      return new PruneGuard(ownLock);
     } catch (IOException e) {
-      lease.close();
+      ownLock.close();
       throw catalog.failure("write to", e);
     }
   }
 
   @Override
   public void close() {
-    lease.close();
+    ownLock.close();
   }
 }

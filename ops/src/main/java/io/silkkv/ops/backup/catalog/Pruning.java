@@ -72,7 +72,7 @@ public final class Pruning {
   public Garbage plan() {
     try {
       Set<String> runs = GarbageScan.runs(catalog);
-      Lease.Locks locks = Lease.peek(catalog);
+      BackupLock.Locks locks = BackupLock.peek(catalog);
       toDelete.removeAll(toDelete.stream().filter(id -> isHeld(id, locks)).toList());
       return new GarbageScan(catalog, toDelete).sweep(runs, locks, path -> {});
     } catch (IOException e) {
@@ -93,19 +93,19 @@ public final class Pruning {
       }
       // Before the locks: each of these runs then holds its lock, or has published its points.
       Set<String> runs = GarbageScan.runs(catalog);
-      try (Lease lease = Lease.take(store, Lease.Kind.PRUNE, catalog.runtime())) {
+      try (BackupLock ownLock = BackupLock.take(store, BackupLock.Kind.PRUNE, catalog.runtime())) {
         // Locks first: a backup that has ended by now has its description in place.
-        Lease.Locks locks = lease.writeAndList();
+        BackupLock.Locks locks = ownLock.writeAndList();
         GarbageScan unneeded = new GarbageScan(catalog, Set.of());
         for (PointName point : unneeded.strayPoints()) {
           store.delete(point.path());
         }
-        if (locks.held(Lease.Kind.BACKUP)) {
+        if (locks.held(BackupLock.Kind.BACKUP)) {
           return Optional.empty();
         }
-        Garbage freed = unneeded.sweep(runs, locks, path -> delete(lease, path));
+        Garbage freed = unneeded.sweep(runs, locks, path -> delete(ownLock, path));
         store.deleteDrafts(locks.cutoff());
-        lease.deleteExpired(locks);
+        ownLock.deleteExpired(locks);
         return Optional.of(freed);
       }
     } catch (IOException e) {
@@ -115,8 +115,8 @@ public final class Pruning {
 
   /** Returns false if it spares the backup. */
   private boolean delete(String id) throws IOException {
-    try (Lease lease = Lease.take(catalog, Lease.Kind.DELETE, id)) {
-      if (isHeld(id, listLocks(lease))) {
+    try (BackupLock ownLock = BackupLock.take(catalog, BackupLock.Kind.DELETE, id)) {
+      if (isHeld(id, listLocks(ownLock))) {
         return false;
       }
       List<PointName> points = catalog.archive().pointsOn(id);
@@ -125,23 +125,23 @@ public final class Pruning {
         return false;
       }
       for (PointName point : points) {
-        delete(lease, point.path());
+        delete(ownLock, point.path());
       }
-      delete(lease, BackupCatalog.descriptionPath(id));
+      delete(ownLock, BackupCatalog.descriptionPath(id));
       return true;
     }
   }
 
-  private void delete(Lease lease, String path) throws IOException {
-    if (lease.lapsed()) {
+  private void delete(BackupLock ownLock, String path) throws IOException {
+    if (ownLock.lapsed()) {
       throw new IOException("the lock was not renewed in time; run it again");
     }
     catalog.store().delete(path);
   }
 
-  private boolean isHeld(String id, Lease.Locks locks) {
-    boolean read = locks.held(Lease.Kind.READ, id);
-    boolean held = read || (expired.containsKey(id) && locks.held(Lease.Kind.BASE, id));
+  private boolean isHeld(String id, BackupLock.Locks locks) {
+    boolean read = locks.held(BackupLock.Kind.READ, id);
+    boolean held = read || (expired.containsKey(id) && locks.held(BackupLock.Kind.BASE, id));
     if (held) {
       notices.accept(
           "backup "
@@ -153,14 +153,14 @@ public final class Pruning {
   }
 
   /** A volume may be too full even for an empty file. */
-  private Lease.Locks listLocks(Lease lease) throws IOException {
+  private BackupLock.Locks listLocks(BackupLock ownLock) throws IOException {
     try {
-      return lease.writeAndList();
+      return ownLock.writeAndList();
     } catch (IOException e) {
       if (!UserFiles.reason(e).toLowerCase(Locale.ROOT).contains("no space left")) {
         throw e;
       }
-      return Lease.peek(catalog);
+      return BackupLock.peek(catalog);
     }
   }
 }

@@ -154,7 +154,7 @@ class BackupCatalogTest extends CatalogContract {
         intercepted(
             call -> {
               if (call.startsWith("delete[files/")) {
-                now = now.plus(Lease.EXPIRY);
+                now = now.plus(BackupLock.EXPIRY);
               }
             });
     assertThatThrownBy(new Pruning(stalling, List.of(old.id()))::run)

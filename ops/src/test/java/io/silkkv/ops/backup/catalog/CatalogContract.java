@@ -89,8 +89,8 @@ public abstract class CatalogContract {
   @Test
   protected void aBackupWaitsForAPruneAndSeesWhatItDeleted() throws IOException {
     Backup.File file = take("c", "doomed").files().get(0);
-    Lease prune = Lease.take(store, Lease.Kind.PRUNE, catalog.runtime());
-    assertThat(prune.writeAndList().held(Lease.Kind.BACKUP)).isFalse();
+    BackupLock prune = BackupLock.take(store, BackupLock.Kind.PRUNE, catalog.runtime());
+    assertThat(prune.writeAndList().held(BackupLock.Kind.BACKUP)).isFalse();
     Consumer<String> finishPrune =
         notice -> {
           assertThatCode(() -> store.delete("files/" + file.sha256())).doesNotThrowAnyException();

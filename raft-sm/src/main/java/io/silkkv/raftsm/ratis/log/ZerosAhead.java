@@ -28,9 +28,9 @@ final class ZerosAhead {
   private static final Logger LOG = LoggerFactory.getLogger(ZerosAhead.class);
 
   /** One sync carries them all, and everybody waits for it. */
-  static final int LEAST_BYTES = 128 << 10;
+  static final int MIN_BYTES = 128 << 10;
 
-  static final int MOST_BYTES = 256 << 10;
+  static final int MAX_BYTES = 256 << 10;
 
   /** Between those bounds, the zeros are for so many syncs. */
   private static final int SYNCS_SERVED = 16;
@@ -47,7 +47,7 @@ final class ZerosAhead {
   /** A truncation is a request to the disk too, and costs about as much as writing this. */
   static final int TRUNCATION_BYTES = 256 << 10;
 
-  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(MOST_BYTES).asReadOnlyBuffer();
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(MAX_BYTES).asReadOnlyBuffer();
 
   private final FileSystem files;
   private final Path segment;
@@ -107,7 +107,7 @@ final class ZerosAhead {
     growth = length - before;
     syncs++;
     if (growth > 0 && usualWith(growth, 1) <= SMALL_BYTES) {
-      int bytes = (int) Math.min(MOST_BYTES, Math.max(LEAST_BYTES, SYNCS_SERVED * usualBytes));
+      int bytes = (int) Math.min(MAX_BYTES, Math.max(MIN_BYTES, SYNCS_SERVED * usualBytes));
       var unused = change(file -> length += file.write(ZEROS.slice(0, bytes), length));
     }
     return true;
@@ -190,7 +190,7 @@ final class ZerosAhead {
 
   /** A damaged length can look like the end of the entries. */
   private boolean onlyZerosFollow(FileChannel file) throws IOException {
-    ByteBuffer part = ByteBuffer.allocate((int) Math.min(MOST_BYTES, length - entriesEnd));
+    ByteBuffer part = ByteBuffer.allocate((int) Math.min(MAX_BYTES, length - entriesEnd));
     for (long at = entriesEnd; at < length; at += part.limit()) {
       int read = file.read(part.clear(), at);
       if (read <= 0 || !part.flip().equals(ZEROS.slice(0, read))) {

@@ -27,7 +27,7 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 /**
  * The library's gRPC services, where a candidate's vote for itself is recorded before it counts
  * those of others. A replica that may not vote asks nobody. An order to campaign goes through
- * {@link LeaderTransfer}. All else is passed on. Thread-safe.
+ * {@link TransferFinish}. All else is passed on. Thread-safe.
  */
 final class CandidateServices implements GrpcServices {
   /** Voters' promises soon end by themselves. */

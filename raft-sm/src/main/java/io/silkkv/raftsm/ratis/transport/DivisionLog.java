@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 record DivisionLog(
     RaftServer.Division division,
-    LeaderTransfer transfer,
+    TransferFinish transfer,
     RaftTransport transport,
     Consumer<ReplicaEvent> events)
     implements StallDetector.Log {

@@ -59,7 +59,7 @@ public final class RaftTransport {
   private final Consumer<ReplicaEvent> events;
   private final ConcurrentMap<RaftGroupId, StallDetector> stalls = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
-  private final ConcurrentMap<RaftGroupId, LeaderTransfer> transfers = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, TransferFinish> transfers = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, PromotionGate> probations = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, ApplyLag> lags = new ConcurrentHashMap<>();
   private final LagReports lagReports = new LagReports(lags::get);
@@ -336,13 +336,13 @@ public final class RaftTransport {
     return lag != null && lag.wouldServeSooner(follower);
   }
 
-  LeaderTransfer transfer(RaftGroupId group) {
-    return transfers.computeIfAbsent(group, id -> new LeaderTransfer(() -> gate(id), nanoTime));
+  TransferFinish transfer(RaftGroupId group) {
+    return transfers.computeIfAbsent(group, id -> new TransferFinish(() -> gate(id), nanoTime));
   }
 
   /** Whether a follower gets, within a few seconds, all that its leader has committed by now. */
   public CompletableFuture<Boolean> catchesUp(RaftGroupId group, RaftPeerId follower) {
-    LeaderTransfer transfer = transfer(group);
+    TransferFinish transfer = transfer(group);
     return CompletableFuture.supplyAsync(() -> transfer.awaitCaughtUp(follower), streams);
   }
 

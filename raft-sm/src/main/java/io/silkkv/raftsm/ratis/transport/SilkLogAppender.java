@@ -41,7 +41,7 @@ final class SilkLogAppender extends GrpcLogAppender {
   private final ReplicationMeter meter;
   private final FollowerAcks acks;
   private final ReadGate gate;
-  private final LeaderTransfer transfer;
+  private final TransferFinish transfer;
   private final SilentPeers silentPeers;
   private final LongSupplier nanoTime;
   private final AwaitForSignal signal = new LatchedSignal(this);

@@ -142,7 +142,7 @@ class ZerosAheadTest {
     for (int i = 0; i < 8; i++) {
       append(SMALL);
     }
-    assertThat(trailingZeros()).isGreaterThan(ZerosAhead.LEAST_BYTES - 8 * 2 * SMALL);
+    assertThat(trailingZeros()).isGreaterThan(ZerosAhead.MIN_BYTES - 8 * 2 * SMALL);
   }
 
   @Test

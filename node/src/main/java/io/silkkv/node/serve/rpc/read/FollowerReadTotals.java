@@ -2,7 +2,7 @@ package io.silkkv.node.serve.rpc.read;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.cluster.map.ReplicaDirectory;
-import io.silkkv.raftsm.read.ReadStatistics;
+import io.silkkv.raftsm.read.FollowerReadStatistics;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -13,17 +13,17 @@ public final class FollowerReadTotals {
   private final ReplicaDirectory replicas;
 
   @GuardedBy("this")
-  private Map<Long, ReadStatistics> last = Map.of();
+  private Map<Long, FollowerReadStatistics> last = Map.of();
 
   @GuardedBy("this")
-  private ReadStatistics gone = ReadStatistics.NONE;
+  private FollowerReadStatistics gone = FollowerReadStatistics.NONE;
 
   public FollowerReadTotals(ReplicaDirectory replicas) {
     this.replicas = replicas;
   }
 
-  public synchronized ReadStatistics get() {
-    Map<Long, ReadStatistics> now = new HashMap<>();
+  public synchronized FollowerReadStatistics get() {
+    Map<Long, FollowerReadStatistics> now = new HashMap<>();
     replicas
         .replicas()
         .forEach(replica -> now.put(replica.shardId(), replica.reads().statistics()));
@@ -33,6 +33,6 @@ public final class FollowerReadTotals {
       }
     }
     last = now;
-    return now.values().stream().reduce(gone, ReadStatistics::plus);
+    return now.values().stream().reduce(gone, FollowerReadStatistics::plus);
   }
 }

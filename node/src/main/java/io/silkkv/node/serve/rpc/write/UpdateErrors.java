@@ -9,7 +9,7 @@ import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.WriteRequest;
 
-/** Why a write with lifetimes or increments is refused. */
+/** Why a write with TTLs or increments is refused. */
 final class UpdateErrors {
   private UpdateErrors() {}
 

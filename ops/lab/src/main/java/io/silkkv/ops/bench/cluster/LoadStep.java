@@ -5,7 +5,7 @@ import io.silkkv.ops.bench.generator.Drive;
 import io.silkkv.ops.bench.load.Polling;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
-import io.silkkv.ops.bench.scenario.Step;
+import io.silkkv.ops.bench.scenario.SystemTurn;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LoadStep(
     String workload, Drive drive, @Nullable Event event, double leadSeconds, double tailSeconds)
-    implements Step<BenchCluster, Measurement> {
+    implements SystemTurn<BenchCluster, Measurement> {
   /** Without an event. */
   public LoadStep(String workload, Drive drive) {
     this(workload, drive, null, 0, 0);

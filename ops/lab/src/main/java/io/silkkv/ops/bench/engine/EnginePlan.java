@@ -14,7 +14,7 @@ import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.bench.scenario.Benchmark;
 import io.silkkv.ops.bench.scenario.Scenario;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
-import io.silkkv.ops.bench.scenario.Step;
+import io.silkkv.ops.bench.scenario.SystemTurn;
 import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.device.ControlGroup;
 import java.io.IOException;
@@ -77,7 +77,7 @@ public record EnginePlan(
     List<Scenario<Ready, Measurement>> scenarios = new ArrayList<>();
     for (int round : IntStream.rangeClosed(1, file.count("rounds", 1, 100)).toArray()) {
       for (EngineSetup engine : engines) {
-        Step<Ready, Measurement> step =
+        SystemTurn<Ready, Measurement> step =
             (ready, first) -> {
               ready.bench().progress().begin(engine.system() + " " + round, plan.seconds);
               return List.of(ready.engine().measure(round));

@@ -10,7 +10,7 @@ import io.silkkv.ops.bench.report.SystemFacts;
 import io.silkkv.ops.bench.scenario.Benchmark;
 import io.silkkv.ops.bench.scenario.Scenario;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
-import io.silkkv.ops.bench.scenario.Step;
+import io.silkkv.ops.bench.scenario.SystemTurn;
 import io.silkkv.ops.page.Cell;
 import io.silkkv.ops.page.Document;
 import io.silkkv.ops.page.Sheet;
@@ -68,8 +68,8 @@ public record SpeedPlan(int keys, double seconds, int rounds) {
             file.seconds("seconds", 0.1),
             file.count("rounds", 1, 100));
     // The first fill pays for compiling.
-    Step<Running, Rate> warmUp = (system, round) -> plan.fill(system, plan.keys / 4);
-    List<Step<Running, Rate>> steps =
+    SystemTurn<Running, Rate> warmUp = (system, round) -> plan.fill(system, plan.keys / 4);
+    List<SystemTurn<Running, Rate>> steps =
         new ArrayList<>(
             Collections.nCopies(plan.rounds, (system, round) -> plan.fill(system, plan.keys)));
     steps.add(plan::mergeAndCache);
@@ -124,8 +124,8 @@ public record SpeedPlan(int keys, double seconds, int rounds) {
    * The first turn of each part is a warm-up. Each turn draws its own keys, the same for both
    * systems.
    */
-  private List<Step<Running, Rate>> reads(Part... parts) {
-    List<Step<Running, Rate>> steps = new ArrayList<>();
+  private List<SystemTurn<Running, Rate>> reads(Part... parts) {
+    List<SystemTurn<Running, Rate>> steps = new ArrayList<>();
     for (int round = 0; round <= rounds; round++) {
       boolean counts = round > 0;
       for (Part part : parts) {

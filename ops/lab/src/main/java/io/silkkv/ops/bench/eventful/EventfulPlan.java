@@ -13,7 +13,7 @@ import io.silkkv.ops.bench.scenario.Benchmark;
 import io.silkkv.ops.bench.scenario.Runner;
 import io.silkkv.ops.bench.scenario.Scenario;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
-import io.silkkv.ops.bench.scenario.Step;
+import io.silkkv.ops.bench.scenario.SystemTurn;
 import io.silkkv.ops.bench.system.EtcdSystem;
 import io.silkkv.ops.bench.system.SilkVariants;
 import java.io.IOException;
@@ -134,7 +134,7 @@ public record EventfulPlan(
         event ->
             event.setup() != setup
                 || (!SilkVariants.isSilkKv(together.get(0)) && EtcdScript.LACKS.contains(event)));
-    Step<EventCluster, Played> warmUp =
+    SystemTurn<EventCluster, Played> warmUp =
         (cluster, unused) -> {
           cluster.warmUp(setup);
           return List.of();

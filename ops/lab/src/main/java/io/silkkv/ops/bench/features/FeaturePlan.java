@@ -11,7 +11,7 @@ import io.silkkv.ops.bench.report.SystemFacts;
 import io.silkkv.ops.bench.scenario.Benchmark;
 import io.silkkv.ops.bench.scenario.Scenario;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
-import io.silkkv.ops.bench.scenario.Step;
+import io.silkkv.ops.bench.scenario.SystemTurn;
 import io.silkkv.ops.bench.system.ClusterSystem;
 import io.silkkv.ops.bench.system.SilkSystem;
 import io.silkkv.ops.bench.system.SilkVariants;
@@ -68,7 +68,7 @@ public record FeaturePlan(
     Collections.nCopies(rounds, features.stream().filter(each -> !each.isBulk()).toList())
         .forEach(order::addAll);
     order.addAll(features.stream().filter(f -> f.isBulk() && f != Feature.BACKUP).toList());
-    List<Step<Running, Time>> steps = new ArrayList<>();
+    List<SystemTurn<Running, Time>> steps = new ArrayList<>();
     for (Feature feature : order) {
       for (double times : sizes) {
         int size = (int) Math.ceil(times * feature.usualSize);

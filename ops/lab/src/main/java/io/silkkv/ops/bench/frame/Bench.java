@@ -6,7 +6,7 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Measurement;
-import io.silkkv.ops.bench.report.Rounds;
+import io.silkkv.ops.bench.report.MedianRounds;
 import io.silkkv.ops.bench.report.RunProgress;
 import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.page.Plot;
@@ -99,7 +99,8 @@ public final class Bench {
 
   /** Joins rounds into the report of this run, whose devices had this limit, or 0. */
   public RunReport report(long deviceBytesPerSecond, List<Measurement> measurements) {
-    return Rounds.report(command, started, MachineFacts.read(deviceBytesPerSecond), measurements);
+    return MedianRounds.report(
+        command, started, MachineFacts.read(deviceBytesPerSecond), measurements);
   }
 
   /**

@@ -214,13 +214,16 @@ final class LatencyRecorder {
     SecondStatistics[] known = new SecondStatistics[finished.length()];
     perSecond.forEach(one -> known[one.second() * KINDS + one.op().index()] = one);
     List<SecondStatistics> all = new ArrayList<>();
-    for (int i = 0; i < known.length; i++) {
-      // Answers may have been counted after the statistics of their second were made.
-      long done = finished.get(i);
-      if (known[i] != null) {
-        all.add(known[i].withFinished(done));
-      } else if (done > 0) {
-        all.add(new SecondStatistics(i / KINDS, OpKind.values()[i % KINDS], 0, done, 0, 0, 0, 0));
+    for (int second = 0; second < known.length / KINDS; second++) {
+      for (OpKind kind : OpKind.values()) {
+        int cell = second * KINDS + kind.index();
+        // Answers may have been counted after the statistics of their second were made.
+        long done = finished.get(cell);
+        if (known[cell] != null) {
+          all.add(known[cell].withFinished(done));
+        } else if (done > 0) {
+          all.add(new SecondStatistics(second, kind, 0, done, 0, 0, 0, 0));
+        }
       }
     }
     return all;

@@ -9,7 +9,7 @@ import io.silkkv.ops.bench.load.statistics.OpStatistics;
 import io.silkkv.ops.bench.report.Loads;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
-import io.silkkv.ops.bench.scenario.Step;
+import io.silkkv.ops.bench.scenario.SystemTurn;
 import io.silkkv.ops.bench.system.ClusterSystem;
 import io.silkkv.ops.bench.system.ReplicaSamples;
 import io.silkkv.ops.bench.system.SilkSystem;
@@ -29,7 +29,7 @@ import java.util.Map;
  * @param number of the round in the report
  */
 record PeakStep(PeakPlan plan, Peaks peaks, PeakPeriod period, String suffix, int number)
-    implements Step<BenchCluster, Measurement> {
+    implements SystemTurn<BenchCluster, Measurement> {
   /** A round, and what the replicas said in it. */
   record Watched(Measurement round, ReplicaSamples samples) {}
 

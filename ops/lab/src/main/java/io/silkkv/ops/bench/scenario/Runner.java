@@ -63,7 +63,7 @@ public final class Runner<S, R> {
         warmUp(system);
       }
       for (int round = 1; round <= scenario.rounds(); round++) {
-        for (Step<S, R> step : scenario.steps()) {
+        for (SystemTurn<S, R> step : scenario.steps()) {
           for (S system : systems) {
             step.prepare(systems);
             measured.addAll(step.play(system, round));
@@ -93,7 +93,7 @@ public final class Runner<S, R> {
   }
 
   private void warmUp(S system) throws IOException, InterruptedException {
-    for (Step<S, ?> step : scenario.warmUp()) {
+    for (SystemTurn<S, ?> step : scenario.warmUp()) {
       List<?> unused = step.play(system, 1);
     }
   }

@@ -17,13 +17,13 @@ public record Scenario<S, R>(
     String directory,
     List<String> systems,
     Environment<S> environment,
-    List<? extends Step<S, ?>> warmUp,
+    List<? extends SystemTurn<S, ?>> warmUp,
     int rounds,
-    List<? extends Step<S, R>> steps,
+    List<? extends SystemTurn<S, R>> steps,
     Search<S, R> search) {
   /** One round of steps, without a warm-up or a search. */
   public static <S, R> Scenario<S, R> of(
-      List<String> systems, Environment<S> environment, List<? extends Step<S, R>> steps) {
+      List<String> systems, Environment<S> environment, List<? extends SystemTurn<S, R>> steps) {
     return new Scenario<>("", systems, environment, List.of(), 1, steps, runner -> {});
   }
 
@@ -32,14 +32,16 @@ public record Scenario<S, R>(
   }
 
   /** With a warm-up, and so many rounds. */
-  public Scenario<S, R> repeated(List<? extends Step<S, ?>> before, int count) {
+  public Scenario<S, R> repeated(List<? extends SystemTurn<S, ?>> before, int count) {
     return new Scenario<>(directory, systems, environment, before, count, steps, search);
   }
 
   /** With rounds whose statistics are dropped, and then rounds that count. */
   public Scenario<S, R> repeated(int dropped, int count) {
     return repeated(
-        Collections.nCopies(dropped, steps).stream().<Step<S, R>>flatMap(List::stream).toList(),
+        Collections.nCopies(dropped, steps).stream()
+            .<SystemTurn<S, R>>flatMap(List::stream)
+            .toList(),
         count);
   }
 

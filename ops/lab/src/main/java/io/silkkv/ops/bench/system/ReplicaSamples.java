@@ -1,6 +1,5 @@
 package io.silkkv.ops.bench.system;
 
-import com.google.common.collect.Iterables;
 import io.silkkv.ops.bench.report.BacklogTrend;
 import io.silkkv.ops.bench.report.Metric;
 import java.util.List;
@@ -42,11 +41,10 @@ public record ReplicaSamples(List<Map<String, Replica>> samples) {
 
   /** Of a load that lasted so long. */
   public Map<Metric, Double> statistics(int seconds) {
-    OptionalDouble debt = byNode().mapToDouble(own -> (double) Iterables.getLast(own).debt()).max();
+    OptionalDouble debt = byNode().mapToDouble(own -> (double) last(own).debt()).max();
     OptionalDouble moved =
         byNode()
-            .mapToDouble(
-                own -> (double) (Iterables.getLast(own).background() - own.get(0).background()))
+            .mapToDouble(own -> (double) (last(own).background() - own.get(0).background()))
             .average();
     OptionalDouble lag =
         samples.stream()
@@ -71,5 +69,9 @@ public record ReplicaSamples(List<Map<String, Replica>> samples) {
                 Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())))
         .values()
         .stream();
+  }
+
+  private static Replica last(List<Replica> own) {
+    return own.get(own.size() - 1);
   }
 }

@@ -7,7 +7,7 @@ import io.silkkv.ops.bench.generator.ClusterLoad.ClusterOp;
 import io.silkkv.ops.bench.generator.Drive;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
-import io.silkkv.ops.bench.scenario.Step;
+import io.silkkv.ops.bench.scenario.SystemTurn;
 import io.silkkv.ops.bench.system.SilkSystem;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param roundTrip null without a proxy
  */
 record ThroughputStep(ThroughputPlan plan, ClusterOp op, int inFlight, @Nullable Duration roundTrip)
-    implements Step<BenchCluster, ThroughputStep.Outcome> {
+    implements SystemTurn<BenchCluster, ThroughputStep.Outcome> {
   /** A round, and the CPU time of the stages before and after it. */
   record Outcome(
       Measurement round,

@@ -11,7 +11,7 @@ import io.silkkv.ops.bench.cluster.OwnClients;
 import io.silkkv.ops.bench.generator.ClusterLoad.ClusterOp;
 import io.silkkv.ops.bench.generator.Drive;
 import io.silkkv.ops.bench.report.Measurement;
-import io.silkkv.ops.bench.scenario.Step;
+import io.silkkv.ops.bench.scenario.SystemTurn;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Queue;
@@ -31,7 +31,7 @@ record ReadSteps(TransactionSteps steps) {
   private static final int PUT_RATE = 2_000;
   private static final int VIEW_RATE = 100;
 
-  List<Step<OwnClients, Measurement>> round() {
+  List<SystemTurn<OwnClients, Measurement>> round() {
     return List.of(
         transactions("a batch get", tx -> tx.batchGet(ROW_KEYS)),
         transactions("a scan", tx -> tx.scan(ScanOptions.prefix(ROWS))),
@@ -39,7 +39,8 @@ record ReadSteps(TransactionSteps steps) {
         puts("the same beside " + VIEW_RATE + " views/s", true));
   }
 
-  private Step<OwnClients, Measurement> transactions(String read, Consumer<KvTransaction> reads) {
+  private SystemTurn<OwnClients, Measurement> transactions(
+      String read, Consumer<KvTransaction> reads) {
     return (cluster, round) -> {
       KvClient client = cluster.client(0);
       KvBatch rows = KvBatch.create();
@@ -62,7 +63,7 @@ record ReadSteps(TransactionSteps steps) {
   }
 
   /** Each view reads one of the keys that are put, in each of three shards. */
-  private Step<OwnClients, Measurement> puts(String workload, boolean withViews) {
+  private SystemTurn<OwnClients, Measurement> puts(String workload, boolean withViews) {
     return (cluster, round) -> {
       KvClient client = cluster.client(0);
       KvClient reader = cluster.client(1);

@@ -22,7 +22,7 @@ import io.silkkv.ops.bench.scenario.Benchmark;
 import io.silkkv.ops.bench.scenario.Runner;
 import io.silkkv.ops.bench.scenario.Scenario;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
-import io.silkkv.ops.bench.scenario.Step;
+import io.silkkv.ops.bench.scenario.SystemTurn;
 import io.silkkv.ops.bench.system.SilkVariants;
 import io.silkkv.ops.page.Cell;
 import io.silkkv.ops.page.Document;
@@ -78,7 +78,7 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
         TransactionSteps::result);
   }
 
-  private List<Step<OwnClients, Measurement>> round() {
+  private List<SystemTurn<OwnClients, Measurement>> round() {
     var writes =
         Stream.of(
             step("put", 1, Kind.PUT, true),
@@ -90,7 +90,8 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
     return Stream.concat(writes, new ReadSteps(this).round().stream()).toList();
   }
 
-  private Step<OwnClients, Measurement> step(String name, int calls, Kind kind, boolean sameGroup) {
+  private SystemTurn<OwnClients, Measurement> step(
+      String name, int calls, Kind kind, boolean sameGroup) {
     return (cluster, round) -> {
       AsyncKvClient client = cluster.client(0).async();
       String other = partner(cluster, sameGroup);

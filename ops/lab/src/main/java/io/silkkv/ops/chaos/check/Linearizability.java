@@ -1,7 +1,7 @@
 package io.silkkv.ops.chaos.check;
 
-import io.silkkv.ops.chaos.history.Operation;
-import io.silkkv.ops.chaos.history.Operation.Guard;
+import io.silkkv.ops.chaos.history.RegisterOperation;
+import io.silkkv.ops.chaos.history.RegisterOperation.Guard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +31,7 @@ import java.util.TreeSet;
  * <ul>
  *   <li>a read takes effect as soon as it can: that takes nothing from anybody;
  *   <li>an operation with unknown outcome whose value nobody saw did not happen, and one whose
- *       value was seen had happened by the end of the first look at it;
+ *       value was seen had happened by the end of the first read of it;
  *   <li>of two configurations that differ only in that one used up more of the operations with
  *       unknown outcome, the other one can do all that it can.
  * </ul>
@@ -49,14 +49,14 @@ public final class Linearizability {
   private record Event(long time, boolean isCall, int operation) {}
 
   private final long limit;
-  private final List<Operation> operations;
-  private final Operation[] slots = new Operation[MAX_CONCURRENT];
+  private final List<RegisterOperation> operations;
+  private final RegisterOperation[] slots = new RegisterOperation[MAX_CONCURRENT];
   private long used;
   private long open;
   private long looked;
   private Set<Configuration> configurations = new HashSet<>();
 
-  private Linearizability(List<Operation> operations, long limit) {
+  private Linearizability(List<RegisterOperation> operations, long limit) {
     this.operations = relevant(operations);
     this.limit = limit;
   }
@@ -67,30 +67,30 @@ public final class Linearizability {
    * @param history in any order
    * @param limit most configurations to look at; beyond, the verdict is {@link Verdict.Undecided}
    */
-  public static Verdict check(List<Operation> history, long limit) {
+  public static Verdict check(List<RegisterOperation> history, long limit) {
     return new Linearizability(history, limit).run();
   }
 
   /** Without the operations that need no explanation, and with an end for those that have one. */
-  private static List<Operation> relevant(List<Operation> history) {
+  private static List<RegisterOperation> relevant(List<RegisterOperation> history) {
     Map<Integer, Long> seen = new HashMap<>();
     boolean negative = false;
-    for (Operation operation : history) {
+    for (RegisterOperation operation : history) {
       negative |= operation.guard() == Guard.IS_NOT;
       if (operation.guard() == Guard.IS) {
         seen.merge(operation.expected(), operation.ended(), Math::min);
       }
     }
-    List<Operation> kept = new ArrayList<>();
-    for (Operation operation : history) {
+    List<RegisterOperation> kept = new ArrayList<>();
+    for (RegisterOperation operation : history) {
       if (!operation.isOpen()) {
         kept.add(operation);
       } else if (operation.writes() && (negative || seen.containsKey(operation.next()))) {
         // A delete has no value of its own: what was seen may have been another one's.
         long end =
-            operation.next() == Operation.ABSENT
-                ? Operation.OPEN
-                : seen.getOrDefault(operation.next(), Operation.OPEN);
+            operation.next() == RegisterOperation.ABSENT
+                ? RegisterOperation.OPEN
+                : seen.getOrDefault(operation.next(), RegisterOperation.OPEN);
         kept.add(operation.until(Math.max(end, operation.called())));
       }
     }
@@ -98,10 +98,10 @@ public final class Linearizability {
   }
 
   private Verdict run() {
-    configurations.add(new Configuration(Operation.ABSENT, 0));
+    configurations.add(new Configuration(RegisterOperation.ABSENT, 0));
     int[] slotOf = new int[operations.size()];
     for (Event event : events()) {
-      Operation operation = operations.get(event.operation());
+      RegisterOperation operation = operations.get(event.operation());
       if (event.isCall()) {
         if (used == -1) {
           return new Verdict.Undecided(
@@ -130,7 +130,7 @@ public final class Linearizability {
   private List<Event> events() {
     List<Event> events = new ArrayList<>(2 * operations.size());
     for (int i = 0; i < operations.size(); i++) {
-      Operation operation = operations.get(i);
+      RegisterOperation operation = operations.get(i);
       events.add(new Event(operation.called(), true, i));
       if (!operation.isOpen()) {
         events.add(new Event(operation.ended(), false, i));
@@ -142,7 +142,7 @@ public final class Linearizability {
     return events;
   }
 
-  private void call(Operation operation, int slot) {
+  private void call(RegisterOperation operation, int slot) {
     used |= 1L << slot;
     slots[slot] = operation;
     if (operation.isOpen()) {
@@ -180,7 +180,7 @@ public final class Linearizability {
       Configuration from = rest.pop();
       for (long left = used & ~from.done(); left != 0; left &= left - 1) {
         int next = Long.numberOfTrailingZeros(left);
-        Operation operation = slots[next];
+        RegisterOperation operation = slots[next];
         // Reads under way that are not done do not fit here.
         if (!operation.writes() || !operation.allows(from.state())) {
           continue;
@@ -198,12 +198,12 @@ public final class Linearizability {
   }
 
   /** After a write took effect, and then every read that fits. */
-  private Configuration reached(Configuration from, Operation write, int slot) {
+  private Configuration reached(Configuration from, RegisterOperation write, int slot) {
     int state = write.after(from.state());
     long done = from.done() | 1L << slot;
     for (long left = used & ~done; left != 0; left &= left - 1) {
       int other = Long.numberOfTrailingZeros(left);
-      Operation operation = slots[other];
+      RegisterOperation operation = slots[other];
       if (!operation.writes() && operation.allows(state)) {
         done |= 1L << other;
       }
@@ -230,8 +230,8 @@ public final class Linearizability {
     return frugal;
   }
 
-  private Verdict violated(Operation at, int slot, Set<Configuration> before) {
-    List<Operation> around = new ArrayList<>();
+  private Verdict violated(RegisterOperation at, int slot, Set<Configuration> before) {
+    List<RegisterOperation> around = new ArrayList<>();
     for (int i = 0; i < MAX_CONCURRENT; i++) {
       if (i != slot && (used >>> i & 1) != 0) {
         around.add(slots[i]);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /**
- * Whether a figure of a process grows on and on. The slope is that of Theil and Sen, the median of
- * the slopes between all pairs of points, because a single flush or collection must not decide.
+ * Whether a statistic of a process grows on and on. The slope is that of Theil and Sen, the median
+ * of the slopes between all pairs of points, because a single flush or collection must not decide.
  */
 public final class Trend {
   /** Most points that are compared with each other: more are thinned out evenly. */
@@ -17,7 +17,7 @@ public final class Trend {
 
   private Trend() {}
 
-  /** A figure at a time. */
+  /** A value at a time. */
   public record Point(double seconds, double value) {}
 
   /**

@@ -1,6 +1,6 @@
 package io.silkkv.ops.chaos.check;
 
-import io.silkkv.ops.chaos.history.Operation;
+import io.silkkv.ops.chaos.history.RegisterOperation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,7 +20,8 @@ public sealed interface Verdict {
    * @param around what else was under way then
    * @param states what the register could have held just before
    */
-  record Violated(Operation at, List<Operation> around, List<Integer> states) implements Verdict {
+  record Violated(RegisterOperation at, List<RegisterOperation> around, List<Integer> states)
+      implements Verdict {
     public Violated {
       around = List.copyOf(around);
       states = List.copyOf(states);
@@ -28,11 +29,11 @@ public sealed interface Verdict {
 
     /** Lines for people. */
     public List<String> lines() {
-      long origin = around.stream().mapToLong(Operation::called).min().orElse(at.called());
+      long origin = around.stream().mapToLong(RegisterOperation::called).min().orElse(at.called());
       origin = Math.min(origin, at.called());
       List<String> lines = new ArrayList<>();
       lines.add("cannot be: " + at.describe(origin) + "; possible were only the states " + states);
-      for (Operation other : around) {
+      for (RegisterOperation other : around) {
         lines.add("  meanwhile: " + other.describe(origin));
       }
       return lines;

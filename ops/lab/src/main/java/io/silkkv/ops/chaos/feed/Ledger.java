@@ -25,7 +25,7 @@ final class Ledger {
   final List<FeedCounter> tallies;
 
   /** Those whose put was acknowledged, by number. */
-  final Map<Integer, Lease> leases = new ConcurrentHashMap<>();
+  final Map<Integer, ExpiringKey> leases = new ConcurrentHashMap<>();
 
   final LongAdder changes = new LongAdder();
   final LongAdder resumes = new LongAdder();

@@ -25,7 +25,7 @@ final class Lessor {
   private final Random random;
 
   /** Short leases that no read has found gone yet. */
-  private final List<Lease> pending = new ArrayList<>();
+  private final List<ExpiringKey> pending = new ArrayList<>();
 
   private int next;
 
@@ -40,15 +40,15 @@ final class Lessor {
       put(next++);
     }
     for (int i = 0; i < READS_PER_STEP && !pending.isEmpty(); i++) {
-      Lease lease = pending.get(random.nextInt(pending.size()));
+      ExpiringKey lease = pending.get(random.nextInt(pending.size()));
       if (random.nextInt(12) == 0) {
         touch(lease);
       } else {
         read(lease);
       }
-      pending.removeIf(Lease::isGone);
+      pending.removeIf(ExpiringKey::isGone);
     }
-    Lease old = ledger.leases.get(random.nextInt(next));
+    ExpiringKey old = ledger.leases.get(random.nextInt(next));
     if (old != null) {
       read(old);
     }
@@ -57,7 +57,7 @@ final class Lessor {
   /** Reads all short leases once; whether they are gone, or one is found to be late. */
   boolean allGone() {
     pending.forEach(this::read);
-    pending.removeIf(Lease::isGone);
+    pending.removeIf(ExpiringKey::isGone);
     return pending.isEmpty() || !ledger.incidents().isEmpty();
   }
 
@@ -83,14 +83,14 @@ final class Lessor {
       // Nothing can be said about a key that may not be there.
       return;
     }
-    Lease lease = new Lease(key, ttl, called, ledger.now(), ledger::found);
+    ExpiringKey lease = new ExpiringKey(key, ttl, called, ledger.now(), ledger::found);
     ledger.leases.put(number, lease);
     if (!ttl.equals(LONG_TTL)) {
       pending.add(lease);
     }
   }
 
-  private void touch(Lease lease) {
+  private void touch(ExpiringKey lease) {
     long called = ledger.now();
     try {
       boolean present = client.touch(lease.key(), lease.ttl());
@@ -100,14 +100,14 @@ final class Lessor {
     }
   }
 
-  private void read(Lease lease) {
+  private void read(ExpiringKey lease) {
     ReadMode mode = random.nextBoolean() ? ReadMode.LEADER : ReadMode.ANY_REPLICA;
     long called = ledger.now();
     try {
       var entry = client.reading(mode).get(lease.key());
       lease.read(called, ledger.now(), entry.isPresent());
       if (entry.isPresent() && entry.get().timeLeft().isEmpty()) {
-        ledger.found(Finding.of(Lease.NAME, lease.key() + " has lost its TTL"));
+        ledger.found(Finding.of(ExpiringKey.NAME, lease.key() + " has lost its TTL"));
       }
     } catch (KvException failure) {
       // A read without an answer says nothing.

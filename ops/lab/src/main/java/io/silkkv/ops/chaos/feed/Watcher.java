@@ -65,8 +65,8 @@ final class Watcher {
       return false;
     }
     boolean done = true;
-    for (Map.Entry<Integer, Lease> entry : ledger.leases.entrySet()) {
-      Lease lease = entry.getValue();
+    for (Map.Entry<Integer, ExpiringKey> entry : ledger.leases.entrySet()) {
+      ExpiringKey lease = entry.getValue();
       if (lease.key().startsWith(prefix)) {
         seen.expectPut(lease.key(), entry.getKey());
         done &= !lease.isGone() || !seen.awaitsExpiry(entry.getKey());
@@ -132,7 +132,7 @@ final class Watcher {
       }
     } else if (change instanceof KvChange.Expire && number >= 0) {
       seen.leaseExpired(key, number);
-      Lease lease = ledger.leases.get(number);
+      ExpiringKey lease = ledger.leases.get(number);
       if (lease != null) {
         lease.expiredAt(ledger.now());
       }

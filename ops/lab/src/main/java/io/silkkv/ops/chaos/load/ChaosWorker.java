@@ -12,7 +12,7 @@ import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.SetCheck;
 import io.silkkv.ops.chaos.history.Counter;
 import io.silkkv.ops.chaos.history.Element;
-import io.silkkv.ops.chaos.history.Operation;
+import io.silkkv.ops.chaos.history.RegisterOperation;
 import io.silkkv.ops.chaos.history.ScanResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -110,8 +110,8 @@ final class ChaosWorker implements Runnable {
     try {
       Optional<KvEntry> found = readingClient().get(bytes(register.key()));
       long ended = load.now();
-      int state = found.map(entry -> state(register, entry)).orElse(Operation.ABSENT);
-      register.add(Operation.read(id, called, ended, state));
+      int state = found.map(entry -> state(register, entry)).orElse(RegisterOperation.ABSENT);
+      register.add(RegisterOperation.read(id, called, ended, state));
       load.successTimes().done(ended);
       return state;
     } catch (KvException e) {
@@ -138,12 +138,12 @@ final class ChaosWorker implements Runnable {
     try {
       long version = client.put(bytes(register.key()), ChaosValues.of(number));
       long ended = load.now();
-      register.add(Operation.write(id, called, ended, number));
+      register.add(RegisterOperation.write(id, called, ended, number));
       register.version(number, version);
       load.successTimes().done(ended);
     } catch (KvException e) {
       if (load.failed(e)) {
-        register.add(Operation.write(id, called, Operation.OPEN, number));
+        register.add(RegisterOperation.write(id, called, RegisterOperation.OPEN, number));
       } else {
         register.refused(number);
       }
@@ -155,18 +155,19 @@ final class ChaosWorker implements Runnable {
     try {
       long unused = client.delete(bytes(register.key()));
       long ended = load.now();
-      register.add(Operation.write(id, called, ended, Operation.ABSENT));
+      register.add(RegisterOperation.write(id, called, ended, RegisterOperation.ABSENT));
       load.successTimes().done(ended);
     } catch (KvException e) {
       if (load.failed(e)) {
-        register.add(Operation.write(id, called, Operation.OPEN, Operation.ABSENT));
+        register.add(
+            RegisterOperation.write(id, called, RegisterOperation.OPEN, RegisterOperation.ABSENT));
       }
     }
   }
 
   private void compareAndSet(Register register) {
     int expected = get(register);
-    if (expected > Operation.ABSENT) {
+    if (expected > RegisterOperation.ABSENT) {
       byte[] key = bytes(register.key());
       int number = load.nextNumber();
       conditional(
@@ -182,7 +183,7 @@ final class ChaosWorker implements Runnable {
     int number = load.nextNumber();
     conditional(
         register,
-        Operation.ABSENT,
+        RegisterOperation.ABSENT,
         number,
         KvBatch.create().ifAbsent(key).put(key, ChaosValues.of(number)));
   }
@@ -193,7 +194,7 @@ final class ChaosWorker implements Runnable {
       WriteResult result = client.write(batch);
       long ended = load.now();
       if (result.applied()) {
-        register.add(Operation.compareAndSet(id, called, ended, expected, number));
+        register.add(RegisterOperation.compareAndSet(id, called, ended, expected, number));
         register.version(number, result.version());
       } else {
         register.miss(id, called, ended, expected, result.foundVersion());
@@ -202,7 +203,8 @@ final class ChaosWorker implements Runnable {
       load.successTimes().done(ended);
     } catch (KvException e) {
       if (load.failed(e)) {
-        register.add(Operation.compareAndSet(id, called, Operation.OPEN, expected, number));
+        register.add(
+            RegisterOperation.compareAndSet(id, called, RegisterOperation.OPEN, expected, number));
       } else {
         register.refused(number);
       }
@@ -211,7 +213,6 @@ final class ChaosWorker implements Runnable {
 
   private void increment(Counter counter) {
     byte[] key = bytes(counter.key());
-    long called = load.now();
     boolean writing = false;
     try {
       Optional<KvEntry> found = client.get(key);
@@ -220,7 +221,6 @@ final class ChaosWorker implements Runnable {
       found.ifPresentOrElse(
           entry -> step.ifVersion(key, entry.version()), () -> step.ifAbsent(key));
       writing = true;
-      called = load.now();
       WriteResult result = client.write(step);
       load.successTimes().done(load.now());
       if (result.applied()) {

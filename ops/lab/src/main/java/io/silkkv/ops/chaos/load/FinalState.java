@@ -6,7 +6,7 @@ import io.silkkv.client.KvException;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.chaos.check.Finding;
-import io.silkkv.ops.chaos.history.Operation;
+import io.silkkv.ops.chaos.history.RegisterOperation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -78,7 +78,7 @@ final class FinalState {
       }
       for (String key : missing) {
         Expectation expectation = expected.get(key);
-        if (expectation != null && !expectation.allows().test(Operation.ABSENT)) {
+        if (expectation != null && !expectation.allows().test(RegisterOperation.ABSENT)) {
           findings.add(
               Finding.of(NAME, key + " is gone at the end; it held " + expectation.text()));
         }

@@ -16,7 +16,7 @@ import io.silkkv.ops.chaos.check.SetCheck;
 import io.silkkv.ops.chaos.check.Verdict;
 import io.silkkv.ops.chaos.history.Counter;
 import io.silkkv.ops.chaos.history.Element;
-import io.silkkv.ops.chaos.history.Operation;
+import io.silkkv.ops.chaos.history.RegisterOperation;
 import io.silkkv.ops.chaos.history.ScanResult;
 import io.silkkv.router.Plural;
 import java.time.Duration;
@@ -214,7 +214,7 @@ public final class GenerationChecker implements AutoCloseable {
   }
 
   private static List<Finding> linearizable(Register register, List<String> undecided) {
-    List<Operation> history = register.history();
+    List<RegisterOperation> history = register.history();
     Verdict verdict = Linearizability.check(history, CONFIGURATIONS);
     if (verdict instanceof Verdict.Undecided gaveUp) {
       undecided.add(register.key() + ": " + gaveUp.reason());
@@ -235,13 +235,14 @@ public final class GenerationChecker implements AutoCloseable {
   }
 
   /** What was under way or had just ended. */
-  private static List<String> context(List<Operation> history, Operation at) {
-    List<Operation> before =
+  private static List<String> context(List<RegisterOperation> history, RegisterOperation at) {
+    List<RegisterOperation> before =
         history.stream()
             .filter(operation -> operation.called() <= at.ended())
-            .sorted(Comparator.comparingLong(Operation::called))
+            .sorted(Comparator.comparingLong(RegisterOperation::called))
             .toList();
-    List<Operation> newest = before.subList(Math.max(0, before.size() - CONTEXT), before.size());
+    List<RegisterOperation> newest =
+        before.subList(Math.max(0, before.size() - CONTEXT), before.size());
     long origin = newest.isEmpty() ? at.called() : newest.get(0).called();
     List<String> lines =
         new ArrayList<>(List.of("the " + Plural.of(newest.size(), "call") + " up to there:"));
@@ -268,13 +269,13 @@ public final class GenerationChecker implements AutoCloseable {
 
   private void lastRead(Register register, long giveUp, List<String> undecided)
       throws InterruptedException {
-    Operation read =
+    RegisterOperation read =
         persist(
             giveUp,
             () -> {
               long called = nanoClock.getAsLong();
               int state = stateOf(register);
-              return Operation.read(READER, called, nanoClock.getAsLong(), state);
+              return RegisterOperation.read(READER, called, nanoClock.getAsLong(), state);
             });
     if (read == null) {
       undecided.add(register.key() + ": could not be read after its generation");
@@ -287,7 +288,7 @@ public final class GenerationChecker implements AutoCloseable {
   private int stateOf(Register register) {
     KvEntry entry = client.get(register.key().getBytes(UTF_8)).orElse(null);
     if (entry == null) {
-      return Operation.ABSENT;
+      return RegisterOperation.ABSENT;
     }
     try {
       return ChaosWorker.state(register, entry);

@@ -2,7 +2,7 @@ package io.silkkv.ops.chaos.load;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.chaos.check.Finding;
-import io.silkkv.ops.chaos.history.Operation;
+import io.silkkv.ops.chaos.history.RegisterOperation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +18,7 @@ final class Register {
   private final String key;
 
   @GuardedBy("this")
-  private final List<Operation> operations = new ArrayList<>();
+  private final List<RegisterOperation> operations = new ArrayList<>();
 
   @GuardedBy("this")
   private final List<Miss> misses = new ArrayList<>();
@@ -44,7 +44,7 @@ final class Register {
     return key;
   }
 
-  synchronized void add(Operation operation) {
+  synchronized void add(RegisterOperation operation) {
     operations.add(operation);
   }
 
@@ -110,17 +110,18 @@ final class Register {
   }
 
   /** Everything so far; a miss whose version is known has seen that version's write. */
-  synchronized List<Operation> history() {
-    List<Operation> history = new ArrayList<>(operations);
+  synchronized List<RegisterOperation> history() {
+    List<RegisterOperation> history = new ArrayList<>(operations);
     for (Miss miss : misses) {
       Integer found =
           miss.foundVersion() == 0
-              ? Integer.valueOf(Operation.ABSENT)
+              ? Integer.valueOf(RegisterOperation.ABSENT)
               : numberOfVersion.get(miss.foundVersion());
       history.add(
           found == null
-              ? Operation.refused(miss.worker(), miss.called(), miss.ended(), miss.expected())
-              : Operation.read(miss.worker(), miss.called(), miss.ended(), found));
+              ? RegisterOperation.refused(
+                  miss.worker(), miss.called(), miss.ended(), miss.expected())
+              : RegisterOperation.read(miss.worker(), miss.called(), miss.ended(), found));
     }
     return history;
   }
@@ -128,7 +129,7 @@ final class Register {
   /** What the key may hold after everything: states of writes whose outcome is unknown. */
   synchronized Set<Integer> open() {
     Set<Integer> open = new HashSet<>();
-    for (Operation operation : operations) {
+    for (RegisterOperation operation : operations) {
       if (operation.isOpen() && operation.writes()) {
         open.add(operation.next());
       }

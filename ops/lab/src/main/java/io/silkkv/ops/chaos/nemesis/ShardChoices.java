@@ -25,8 +25,8 @@ record ShardChoices(ShardMap first, ShardMap map, Random random) {
   private static final int SPARE_GROUPS = 2;
 
   Optional<ShardChange> split() {
-    boolean room = map.shards().size() < first.shards().size() + SPARE_SHARDS;
-    return room ? anySplit() : anyMerge();
+    boolean canSplit = map.shards().size() < first.shards().size() + SPARE_SHARDS;
+    return canSplit ? anySplit() : anyMerge();
   }
 
   Optional<ShardChange> merge() {

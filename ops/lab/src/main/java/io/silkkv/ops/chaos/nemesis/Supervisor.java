@@ -57,7 +57,7 @@ public final class Supervisor implements AutoCloseable {
   @GuardedBy("this")
   private final Set<String> claimed = new HashSet<>();
 
-  /** Starts of each node, so that figures of different processes are not mixed up. */
+  /** Starts of each node, so that statistics of different processes are not mixed up. */
   @GuardedBy("this")
   private final Map<String, Integer> starts = new HashMap<>();
 

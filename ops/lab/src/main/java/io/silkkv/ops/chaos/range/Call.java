@@ -1,6 +1,6 @@
 package io.silkkv.ops.chaos.range;
 
-import io.silkkv.ops.chaos.txn.Outcome;
+import io.silkkv.ops.chaos.txn.WriteOutcome;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,10 +12,10 @@ import java.util.Map;
  * @param versions by slot, as a batch has returned them
  */
 record Call(
-    Plan plan,
+    CallPlan plan,
     long called,
     long returned,
-    Outcome outcome,
+    WriteOutcome outcome,
     List<Run> runs,
     Map<Integer, Long> versions) {
   /**
@@ -29,8 +29,10 @@ record Call(
 
   /** Whether it belongs into the serial order, or may. */
   boolean counts() {
-    return outcome == Outcome.COMMITTED
-        || (outcome == Outcome.UNKNOWN && plan.writes() && sights().size() == plan.reads().size());
+    return outcome == WriteOutcome.COMMITTED
+        || (outcome == WriteOutcome.UNKNOWN
+            && plan.writes()
+            && sights().size() == plan.reads().size());
   }
 
   Call withoutVersions() {

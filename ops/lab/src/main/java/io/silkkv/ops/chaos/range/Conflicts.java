@@ -2,7 +2,7 @@ package io.silkkv.ops.chaos.range;
 
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.range.Action.Read;
-import io.silkkv.ops.chaos.txn.Outcome;
+import io.silkkv.ops.chaos.txn.WriteOutcome;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,7 +49,7 @@ record Conflicts(List<Call> history) {
   }
 
   private static boolean mayChange(Call call, Read read, long since) {
-    boolean open = call.outcome() == Outcome.UNKNOWN || call.returned() > since;
+    boolean open = call.outcome() == WriteOutcome.UNKNOWN || call.returned() > since;
     return call.counts()
         && call.plan().changes().stream()
             .filter(change -> change.overlaps(read.from(), read.to()))

@@ -2,7 +2,7 @@ package io.silkkv.ops.chaos.range;
 
 import io.silkkv.ops.chaos.range.Action.Change;
 import io.silkkv.ops.chaos.range.Action.Read;
-import io.silkkv.ops.chaos.range.Plan.Way;
+import io.silkkv.ops.chaos.range.CallPlan.Way;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -71,15 +71,15 @@ final class Plans {
         };
   }
 
-  Plan readAll() {
-    return new Plan(Way.VIEW, List.of(new Read(Read.Kind.SCAN, 0, slots, false, 0)));
+  CallPlan readAll() {
+    return new CallPlan(Way.VIEW, List.of(new Read(Read.Kind.SCAN, 0, slots, false, 0)));
   }
 
-  Plan deleteAll() {
-    return new Plan(Way.WRITE, List.of(Change.deleteRange(0, slots)));
+  CallPlan deleteAll() {
+    return new CallPlan(Way.WRITE, List.of(Change.deleteRange(0, slots)));
   }
 
-  Plan next() {
+  CallPlan next() {
     return switch (theme) {
       case ANYTHING_BUT_TTLS, ANYTHING -> anything();
       case SKEW -> random.nextInt(3) == 0 ? deleteAll() : skew();
@@ -89,58 +89,59 @@ final class Plans {
     };
   }
 
-  private Plan readBoth() {
+  private CallPlan readBoth() {
     Read both = new Read(Read.Kind.SCAN, Math.min(one, other), Math.max(one, other) + 1, false, 0);
     return switch (random.nextInt(4)) {
-      case 0 -> new Plan(Way.SNAPSHOT_SCAN, List.of(both));
-      case 1 -> new Plan(Way.VIEW, List.of(both));
-      default -> new Plan(Way.VIEW, List.of(Read.get(one), Read.get(other)));
+      case 0 -> new CallPlan(Way.SNAPSHOT_SCAN, List.of(both));
+      case 1 -> new CallPlan(Way.VIEW, List.of(both));
+      default -> new CallPlan(Way.VIEW, List.of(Read.get(one), Read.get(other)));
     };
   }
 
-  private Plan skew() {
+  private CallPlan skew() {
     int read = random.nextBoolean() ? one : other;
     Read scan = new Read(Read.Kind.SCAN, read, read + 1, random.nextBoolean(), 0);
-    return new Plan(Way.TRANSACT, List.of(scan, put(one + other - read)));
+    return new CallPlan(Way.TRANSACT, List.of(scan, put(one + other - read)));
   }
 
-  private Plan moveToken() {
+  private CallPlan moveToken() {
     int to = random.nextBoolean() ? one : other;
-    return new Plan(
+    return new CallPlan(
         Way.WRITE, List.of(Change.of(Change.Kind.DELETE, one + other - to, 0, 0), put(to)));
   }
 
-  private Plan useLease() {
+  private CallPlan useLease() {
     return random.nextInt(4) == 0
-        ? new Plan(Way.WRITE, List.of(put(one)))
-        : new Plan(Way.TRANSACT, List.of(Read.get(one), put(other)));
+        ? new CallPlan(Way.WRITE, List.of(put(one)))
+        : new CallPlan(Way.TRANSACT, List.of(Read.get(one), put(other)));
   }
 
-  private Plan readExpiring() {
+  private CallPlan readExpiring() {
     Read all =
         new Read(
             Read.Kind.SCAN, Collections.min(expiring), Collections.max(expiring) + 1, false, 0);
-    return new Plan(random.nextBoolean() ? Way.VIEW : Way.SNAPSHOT_SCAN, List.of(all));
+    return new CallPlan(random.nextBoolean() ? Way.VIEW : Way.SNAPSHOT_SCAN, List.of(all));
   }
 
-  private Plan putExpiring() {
+  private CallPlan putExpiring() {
     int ttl = ttl();
-    return new Plan(
+    return new CallPlan(
         Way.WRITE,
         expiring.stream()
             .<Action>map(slot -> put(slot, ttl + random.nextInt(CASCADE_MILLIS)))
             .toList());
   }
 
-  private Plan anything() {
+  private CallPlan anything() {
     return switch (random.nextInt(20)) {
-      case 0, 1 -> new Plan(Way.GET, List.of(Read.get(slot())));
-      case 2, 3 -> new Plan(Way.SNAPSHOT_SCAN, List.of(range(Read.Kind.SCAN)));
-      case 4, 5, 6 -> new Plan(Way.VIEW, some(3, this::read));
-      case 7 -> new Plan(Way.TRANSACT, some(2, this::read));
-      case 8, 9, 10 -> new Plan(Way.WRITE, some(1, this::change));
-      case 11, 12 -> new Plan(Way.WRITE, random.nextInt(8) == 0 ? fill() : some(4, this::change));
-      default -> new Plan(Way.TRANSACT, mixed());
+      case 0, 1 -> new CallPlan(Way.GET, List.of(Read.get(slot())));
+      case 2, 3 -> new CallPlan(Way.SNAPSHOT_SCAN, List.of(range(Read.Kind.SCAN)));
+      case 4, 5, 6 -> new CallPlan(Way.VIEW, some(3, this::read));
+      case 7 -> new CallPlan(Way.TRANSACT, some(2, this::read));
+      case 8, 9, 10 -> new CallPlan(Way.WRITE, some(1, this::change));
+      case 11, 12 ->
+          new CallPlan(Way.WRITE, random.nextInt(8) == 0 ? fill() : some(4, this::change));
+      default -> new CallPlan(Way.TRANSACT, mixed());
     };
   }
 

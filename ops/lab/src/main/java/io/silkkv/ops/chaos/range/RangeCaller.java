@@ -7,7 +7,7 @@ import io.silkkv.client.KvTransaction;
 import io.silkkv.client.KvView;
 import io.silkkv.ops.chaos.range.Action.Change;
 import io.silkkv.ops.chaos.range.Action.Read;
-import io.silkkv.ops.chaos.txn.Outcome;
+import io.silkkv.ops.chaos.txn.WriteOutcome;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -19,9 +19,9 @@ record RangeCaller(KvClient client) {
    */
   void carryOut(Ranges.Open call) {
     try {
-      call.end(Outcome.COMMITTED, send(call));
+      call.end(WriteOutcome.COMMITTED, send(call));
     } catch (KvException failure) {
-      call.end(Requests.outcome(failure), Map.of());
+      call.end(SdkActions.outcome(failure), Map.of());
       if (failure instanceof KvException.InvalidRequest) {
         throw failure;
       }
@@ -30,9 +30,9 @@ record RangeCaller(KvClient client) {
 
   /** Returns the versions of a batch. */
   private Map<Integer, Long> send(Ranges.Open call) {
-    Plan plan = call.plan;
+    CallPlan plan = call.plan;
     return switch (plan.way()) {
-      case WRITE -> Requests.versions(plan, client.write(Requests.batch(plan)));
+      case WRITE -> SdkActions.versions(plan, client.write(SdkActions.batch(plan)));
       case TRANSACT -> client.transact(transaction -> run(plan, transaction, call.run()));
       case VIEW -> client.read(view -> run(plan, view, call.run()));
       case GET, SNAPSHOT_SCAN -> {
@@ -44,37 +44,37 @@ record RangeCaller(KvClient client) {
 
   private Sight alone(Read read) {
     if (read.kind() == Read.Kind.GET) {
-      return Requests.got(client.get(Slots.key(read.from())));
+      return SdkActions.got(client.get(Slots.key(read.from())));
     }
-    try (Stream<KvEntry> entries = client.stream(Requests.options(read).snapshot())) {
-      return Requests.scanned(entries.toList());
+    try (Stream<KvEntry> entries = client.stream(SdkActions.options(read).snapshot())) {
+      return SdkActions.scanned(entries.toList());
     }
   }
 
   private static Map<Integer, Long> run(
-      Plan plan, KvTransaction transaction, Consumer<Sight> sights) {
+      CallPlan plan, KvTransaction transaction, Consumer<Sight> sights) {
     for (Action action : plan.actions()) {
       if (action instanceof Read read) {
         sights.accept(
             switch (read.kind()) {
-              case GET -> Requests.got(transaction.get(Slots.key(read.from())));
-              case SCAN -> Requests.scanned(transaction.scan(Requests.options(read)));
-              case COUNT -> Sight.counted(transaction.count(Requests.options(read)));
+              case GET -> SdkActions.got(transaction.get(Slots.key(read.from())));
+              case SCAN -> SdkActions.scanned(transaction.scan(SdkActions.options(read)));
+              case COUNT -> Sight.counted(transaction.count(SdkActions.options(read)));
             });
       } else {
-        Requests.make((Change) action, transaction);
+        SdkActions.make((Change) action, transaction);
       }
     }
     return Map.of();
   }
 
-  private static Map<Integer, Long> run(Plan plan, KvView view, Consumer<Sight> sights) {
+  private static Map<Integer, Long> run(CallPlan plan, KvView view, Consumer<Sight> sights) {
     for (Read read : plan.reads()) {
       sights.accept(
           switch (read.kind()) {
-            case GET -> Requests.got(view.get(Slots.key(read.from())));
-            case SCAN -> Requests.scanned(view.scan(Requests.options(read)));
-            case COUNT -> Sight.counted(view.count(Requests.options(read)));
+            case GET -> SdkActions.got(view.get(Slots.key(read.from())));
+            case SCAN -> SdkActions.scanned(view.scan(SdkActions.options(read)));
+            case COUNT -> Sight.counted(view.count(SdkActions.options(read)));
           });
     }
     return Map.of();

@@ -2,7 +2,7 @@ package io.silkkv.ops.chaos.range;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.chaos.check.Finding;
-import io.silkkv.ops.chaos.txn.Outcome;
+import io.silkkv.ops.chaos.txn.WriteOutcome;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -94,7 +94,7 @@ public final class Ranges {
     if (stage == Stage.CALLING && (stopped || isFull())) {
       stage = Stage.READING;
     }
-    Plan plan =
+    CallPlan plan =
         switch (stage) {
           case CALLING -> plans.next();
           case READING -> open == 0 ? plans.readAll() : null;
@@ -110,24 +110,24 @@ public final class Ranges {
   @GuardedBy("this")
   private boolean isFull() {
     return round.size() + open >= CALLS
-        || round.stream().filter(call -> call.outcome() == Outcome.UNKNOWN).count() >= DOUBTS;
+        || round.stream().filter(call -> call.outcome() == WriteOutcome.UNKNOWN).count() >= DOUBTS;
   }
 
-  private synchronized void end(Open ended, Outcome outcome, Map<Integer, Long> versions) {
+  private synchronized void end(Open ended, WriteOutcome outcome, Map<Integer, Long> versions) {
     Call call = new Call(ended.plan, ended.called, events++, outcome, ended.runs, versions);
     open--;
     if (ended.stage == Stage.CALLING) {
       round.add(call);
-      committed += outcome == Outcome.COMMITTED ? 1 : 0;
-      if (outcome == Outcome.UNKNOWN) {
+      committed += outcome == WriteOutcome.COMMITTED ? 1 : 0;
+      if (outcome == WriteOutcome.UNKNOWN) {
         cleaners.add(ended.caller);
       }
-    } else if (outcome == Outcome.COMMITTED && ended.stage == Stage.READING) {
+    } else if (outcome == WriteOutcome.COMMITTED && ended.stage == Stage.READING) {
       round.add(call);
       judge();
       cleaners.add(ended.caller);
       stage = Stage.CLEANING;
-    } else if (outcome == Outcome.COMMITTED) {
+    } else if (outcome == WriteOutcome.COMMITTED) {
       cleaners.remove(ended.caller);
     }
   }
@@ -167,13 +167,13 @@ public final class Ranges {
 
   /** A call that has not ended. */
   final class Open {
-    final Plan plan;
+    final CallPlan plan;
     private final int caller;
     private final Stage stage;
     private final long called;
     private final List<Call.Run> runs = new CopyOnWriteArrayList<>();
 
-    private Open(int caller, Plan plan, Stage stage, long called) {
+    private Open(int caller, CallPlan plan, Stage stage, long called) {
       this.caller = caller;
       this.plan = plan;
       this.stage = stage;
@@ -190,7 +190,7 @@ public final class Ranges {
     /**
      * @param versions by slot, as a batch has returned them
      */
-    void end(Outcome outcome, Map<Integer, Long> versions) {
+    void end(WriteOutcome outcome, Map<Integer, Long> versions) {
       Ranges.this.end(this, outcome, versions);
     }
   }

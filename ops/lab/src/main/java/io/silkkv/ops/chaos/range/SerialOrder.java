@@ -1,7 +1,7 @@
 package io.silkkv.ops.chaos.range;
 
 import io.silkkv.ops.chaos.check.Finding;
-import io.silkkv.ops.chaos.txn.Outcome;
+import io.silkkv.ops.chaos.txn.WriteOutcome;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Searches for an order in which an empty {@link Table} answers all calls as the store did, and in
- * which a call that had returned comes before one that had not begun.
+ * Searches for an order in which an empty {@link SequentialMap} answers all calls as the store did,
+ * and in which a call that had returned comes before one that had not begun.
  *
  * <p>It needs no dependencies, which a count or an absent key would not tell. A key with a TTL may
  * expire between any two calls. A call with an unknown outcome may come at any time after it began,
@@ -30,9 +30,9 @@ final class SerialOrder {
   private final boolean found;
 
   /** The first state with the most committed calls behind it. */
-  private State furthest = new State(new BitSet(), Table.empty());
+  private State furthest = new State(new BitSet(), SequentialMap.empty());
 
-  private record State(BitSet done, Table table) {}
+  private record State(BitSet done, SequentialMap table) {}
 
   SerialOrder(List<Call> history) {
     this.calls =
@@ -40,7 +40,8 @@ final class SerialOrder {
             .filter(Call::counts)
             .sorted(Comparator.comparing(Call::outcome).thenComparingLong(Call::returned))
             .toList();
-    this.committed = (int) calls.stream().filter(c -> c.outcome() == Outcome.COMMITTED).count();
+    this.committed =
+        (int) calls.stream().filter(c -> c.outcome() == WriteOutcome.COMMITTED).count();
     this.found = search(furthest);
   }
 
@@ -86,7 +87,7 @@ final class SerialOrder {
         return true;
       }
     }
-    for (Table expired : state.table.expiries()) {
+    for (SequentialMap expired : state.table.expiries()) {
       if (search(new State(state.done, expired))) {
         return true;
       }

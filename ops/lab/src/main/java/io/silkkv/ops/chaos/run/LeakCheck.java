@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 /**
  * Whether processes give back what they took. Two rules: when all is quiet again, a process has no
  * more threads and handles than it had soon after its start, with an allowance for what its data
- * and the replicas that it got since then need; and in a soak, no figure grows on and on after the
- * warm-up, nor does the space that a node's data takes, whichever of its processes wrote it.
+ * and the replicas that it got since then need; and in a soak, no statistic grows on and on after
+ * the warm-up, nor does the space that a node's data takes, whichever of its processes wrote it.
  */
 final class LeakCheck {
   private static final String NAME = "leaks";

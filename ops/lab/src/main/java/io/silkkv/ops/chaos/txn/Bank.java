@@ -65,10 +65,10 @@ public final class Bank {
     return new Transfer(ledger, deltas);
   }
 
-  synchronized void end(Transfer transfer, Outcome outcome) {
-    if (outcome == Outcome.COMMITTED) {
+  synchronized void end(Transfer transfer, WriteOutcome outcome) {
+    if (outcome == WriteOutcome.COMMITTED) {
       certain.merge(transfer.ledger(), 1L, Long::sum);
-    } else if (outcome == Outcome.REFUSED) {
+    } else if (outcome == WriteOutcome.REFUSED) {
       possible.merge(transfer.ledger(), -1L, Long::sum);
     }
   }

@@ -45,7 +45,7 @@ final class Dependencies {
   Dependencies(List<Transaction> transactions) {
     NavigableSet<Long> returns = new TreeSet<>();
     for (Transaction each : transactions) {
-      if (each.outcome() == Outcome.COMMITTED) {
+      if (each.outcome() == WriteOutcome.COMMITTED) {
         returns.add(each.returned());
         add(new Call(each), Kind.REAL_TIME, new Moment(each.returned()));
       }

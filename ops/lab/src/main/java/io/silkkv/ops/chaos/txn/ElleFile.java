@@ -38,7 +38,8 @@ final class ElleFile implements Lists.Recorder, Closeable {
   }
 
   @Override
-  public void record(long index, long called, @Nullable Outcome outcome, List<Step> steps) {
+  public void record(
+      long index, long called, @Nullable WriteOutcome outcome, List<ListStep> steps) {
     try {
       json.beginObject();
       json.name("index").value(index);
@@ -46,8 +47,8 @@ final class ElleFile implements Lists.Recorder, Closeable {
       json.name("type").value(outcome == null ? "invoke" : type(outcome));
       json.name("f").value("txn");
       json.name("value").beginArray();
-      for (Step step : steps) {
-        write(step, outcome == Outcome.COMMITTED);
+      for (ListStep step : steps) {
+        write(step, outcome == WriteOutcome.COMMITTED);
       }
       json.endArray().endObject();
     } catch (IOException e) {
@@ -55,19 +56,19 @@ final class ElleFile implements Lists.Recorder, Closeable {
     }
   }
 
-  private int process(long called, @Nullable Outcome outcome) {
+  private int process(long called, @Nullable WriteOutcome outcome) {
     int process =
         busy.computeIfAbsent(called, call -> idle.isEmpty() ? processes++ : idle.remove());
     if (outcome != null) {
       busy.remove(called);
-      if (outcome != Outcome.UNKNOWN) {
+      if (outcome != WriteOutcome.UNKNOWN) {
         idle.add(process);
       }
     }
     return process;
   }
 
-  private static String type(Outcome outcome) {
+  private static String type(WriteOutcome outcome) {
     return switch (outcome) {
       case COMMITTED -> "ok";
       case REFUSED -> "fail";
@@ -75,11 +76,11 @@ final class ElleFile implements Lists.Recorder, Closeable {
     };
   }
 
-  private void write(Step step, boolean known) throws IOException {
-    json.beginArray().value(step instanceof Step.Append ? "append" : "r").value(step.list());
-    if (step instanceof Step.Append append) {
+  private void write(ListStep step, boolean known) throws IOException {
+    json.beginArray().value(step instanceof ListStep.Append ? "append" : "r").value(step.list());
+    if (step instanceof ListStep.Append append) {
       json.value(append.element());
-    } else if (known && step instanceof Step.Read read) {
+    } else if (known && step instanceof ListStep.Read read) {
       json.beginArray();
       for (int element : read.elements()) {
         json.value(element);

@@ -39,7 +39,7 @@ public final class Holder {
 
   /** Runs until its thread is interrupted. */
   public static void run(KvClientBuilder cluster, LongSupplier nanoClock, PrintStream out) {
-    try (KvClient client = Caller.connect(cluster)) {
+    try (KvClient client = TxnClient.connect(cluster)) {
       Holder holder = new Holder(client, nanoClock);
       while (!Thread.currentThread().isInterrupted()) {
         holder.takeTurn(out);

@@ -37,7 +37,7 @@ final class Lists {
      * @param called the index of the call; for a call, its own
      * @param outcome null for a call
      */
-    void record(long index, long called, @Nullable Outcome outcome, List<Step> steps);
+    void record(long index, long called, @Nullable WriteOutcome outcome, List<ListStep> steps);
   }
 
   private final Recorder recorder;
@@ -85,9 +85,9 @@ final class Lists {
   synchronized Optional<Call> begin(RandomGenerator random) {
     Round round = unread.poll();
     if (round != null) {
-      List<Step> plan = new ArrayList<>();
+      List<ListStep> plan = new ArrayList<>();
       for (int i = 0; i < LISTS; i++) {
-        plan.add(new Step.Read(round.firstList + i, List.of()));
+        plan.add(new ListStep.Read(round.firstList + i, List.of()));
       }
       return Optional.of(begin(round, plan, true));
     } else if (stopped) {
@@ -102,40 +102,41 @@ final class Lists {
   }
 
   @GuardedBy("this")
-  private List<Step> draw(RandomGenerator random) {
+  private List<ListStep> draw(RandomGenerator random) {
     int first = current.firstList;
     if (random.nextInt(3) == 0) {
       // Two of these make a write skew, which steps drawn by chance rarely do.
       int read = random.nextInt(2);
       return List.of(
-          new Step.Read(first + read, List.of()), new Step.Append(first + 1 - read, ++elements));
+          new ListStep.Read(first + read, List.of()),
+          new ListStep.Append(first + 1 - read, ++elements));
     }
-    List<Step> plan = new ArrayList<>();
+    List<ListStep> plan = new ArrayList<>();
     for (int i = random.nextInt(MAX_STEPS); i >= 0; i--) {
       int list = first + random.nextInt(LISTS);
       plan.add(
           random.nextBoolean()
-              ? new Step.Append(list, ++elements)
-              : new Step.Read(list, List.of()));
+              ? new ListStep.Append(list, ++elements)
+              : new ListStep.Read(list, List.of()));
     }
     return plan;
   }
 
   @GuardedBy("this")
-  private Call begin(Round round, List<Step> plan, boolean last) {
+  private Call begin(Round round, List<ListStep> plan, boolean last) {
     round.begun++;
     open++;
     recorder.record(events, events, null, plan);
     return new Call(round, events++, plan, last);
   }
 
-  private synchronized void end(Call call, Outcome outcome) {
+  private synchronized void end(Call call, WriteOutcome outcome) {
     Round round = call.round;
     recorder.record(events, call.called, outcome, call.steps);
     Transaction ended = new Transaction(call.called, events++, outcome, call.steps);
     open--;
-    committed += outcome == Outcome.COMMITTED ? 1 : 0;
-    if (call.last && outcome != Outcome.COMMITTED) {
+    committed += outcome == WriteOutcome.COMMITTED ? 1 : 0;
+    if (call.last && outcome != WriteOutcome.COMMITTED) {
       unread.add(round);
       return;
     }
@@ -177,9 +178,9 @@ final class Lists {
     private final Round round;
     private final long called;
     private final boolean last;
-    private List<Step> steps;
+    private List<ListStep> steps;
 
-    private Call(Round round, long called, List<Step> plan, boolean last) {
+    private Call(Round round, long called, List<ListStep> plan, boolean last) {
       this.round = round;
       this.called = called;
       this.steps = plan;
@@ -192,7 +193,7 @@ final class Lists {
     }
 
     boolean writes() {
-      return steps.stream().anyMatch(Step.Append.class::isInstance);
+      return steps.stream().anyMatch(ListStep.Append.class::isInstance);
     }
 
     /** Whether nobody needs its keys once it has committed. */
@@ -206,25 +207,25 @@ final class Lists {
      * @param get gives "" for an absent key
      */
     void run(UnaryOperator<String> get, BiConsumer<String, String> put) {
-      List<Step> taken = new ArrayList<>();
-      for (Step step : steps) {
+      List<ListStep> taken = new ArrayList<>();
+      for (ListStep step : steps) {
         String value = get.apply(key(step));
-        if (step instanceof Step.Append append) {
+        if (step instanceof ListStep.Append append) {
           put.accept(key(step), (value + " " + append.element()).strip());
           taken.add(step);
         } else {
-          taken.add(new Step.Read(step.list(), parse(value)));
+          taken.add(new ListStep.Read(step.list(), parse(value)));
         }
       }
       steps = taken;
     }
 
-    void end(Outcome outcome) {
+    void end(WriteOutcome outcome) {
       Lists.this.end(this, outcome);
     }
   }
 
-  private static String key(Step step) {
+  private static String key(ListStep step) {
     return WorkloadKeys.key("list", step.list());
   }
 

@@ -32,7 +32,7 @@ final class Serializability {
     }
   }
 
-  private final Map<Step.Append, Transaction> writers = new LinkedHashMap<>();
+  private final Map<ListStep.Append, Transaction> writers = new LinkedHashMap<>();
   private final List<Sight> sights = new ArrayList<>();
   private final Map<Integer, Sight> longest = new LinkedHashMap<>();
 
@@ -60,17 +60,17 @@ final class Serializability {
   }
 
   private void take(Transaction transaction) throws Anomaly {
-    boolean committed = transaction.outcome() == Outcome.COMMITTED;
+    boolean committed = transaction.outcome() == WriteOutcome.COMMITTED;
     if (committed) {
       applied.add(transaction);
     }
     Map<Integer, List<Integer>> own = new HashMap<>();
-    for (Step step : transaction.steps()) {
+    for (ListStep step : transaction.steps()) {
       List<Integer> appended = own.computeIfAbsent(step.list(), list -> new ArrayList<>());
-      if (step instanceof Step.Append append) {
+      if (step instanceof ListStep.Append append) {
         writers.put(append, transaction);
         appended.add(append.element());
-      } else if (committed && step instanceof Step.Read read) {
+      } else if (committed && step instanceof ListStep.Read read) {
         List<Integer> all = read.elements();
         int others = all.size() - appended.size();
         if (others < 0 || !all.subList(others, all.size()).equals(appended)) {
@@ -95,11 +95,11 @@ final class Serializability {
       throw new Anomaly("not exactly once: " + list + " has an element twice", reader);
     }
     for (int at = 0; at < elements.size(); ) {
-      Transaction writer = writers.get(new Step.Append(sight.list(), elements.get(at)));
+      Transaction writer = writers.get(new ListStep.Append(sight.list(), elements.get(at)));
       if (writer == null || writer.equals(reader)) {
         throw new Anomaly(list + " has " + elements.get(at) + " before anybody wrote it", reader);
       }
-      if (writer.outcome() == Outcome.REFUSED) {
+      if (writer.outcome() == WriteOutcome.REFUSED) {
         throw new Anomaly("aborted read: " + list + " has " + elements.get(at), writer, reader);
       }
       List<Integer> together = writer.appends(sight.list());
@@ -134,7 +134,7 @@ final class Serializability {
 
   private Transaction writer(Sight sight, int at) {
     return Objects.requireNonNull(
-        writers.get(new Step.Append(sight.list(), sight.elements().get(at))));
+        writers.get(new ListStep.Append(sight.list(), sight.elements().get(at))));
   }
 
   /** Who appends at a place. Behind the longest read come all appends that nobody has seen. */

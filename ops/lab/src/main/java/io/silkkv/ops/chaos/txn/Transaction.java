@@ -8,7 +8,7 @@ import java.util.List;
  * @param called its place among all calls and returns
  * @param returned the same for its return
  */
-record Transaction(long called, long returned, Outcome outcome, List<Step> steps) {
+record Transaction(long called, long returned, WriteOutcome outcome, List<ListStep> steps) {
   Transaction {
     steps = List.copyOf(steps);
   }
@@ -16,8 +16,8 @@ record Transaction(long called, long returned, Outcome outcome, List<Step> steps
   /** What it appends to a list, in order. */
   List<Integer> appends(int list) {
     return steps.stream()
-        .filter(step -> step.list() == list && step instanceof Step.Append)
-        .map(step -> ((Step.Append) step).element())
+        .filter(step -> step.list() == list && step instanceof ListStep.Append)
+        .map(step -> ((ListStep.Append) step).element())
         .toList();
   }
 

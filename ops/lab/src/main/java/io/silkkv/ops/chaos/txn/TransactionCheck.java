@@ -92,7 +92,7 @@ public final class TransactionCheck implements SideCheck {
   @Override
   public void start() throws IOException {
     for (int i = 0; i < CLIENTS; i++) {
-      clients.add(Caller.connect(cluster.clientBuilder()));
+      clients.add(TxnClient.connect(cluster.clientBuilder()));
     }
     for (int i = 0; i < APPENDERS; i++) {
       repeat(i, caller -> caller.callOn(lists));
@@ -113,12 +113,12 @@ public final class TransactionCheck implements SideCheck {
     }
   }
 
-  private Caller caller(int number) {
-    return new Caller(clients.get(number % CLIENTS), seeds.split(), incidents::add);
+  private TxnClient caller(int number) {
+    return new TxnClient(clients.get(number % CLIENTS), seeds.split(), incidents::add);
   }
 
-  private void repeat(int number, Consumer<Caller> step) {
-    Caller caller = caller(number);
+  private void repeat(int number, Consumer<TxnClient> step) {
+    TxnClient caller = caller(number);
     run(
         () -> {
           while (!over.await(untilBeat(), TimeUnit.NANOSECONDS)) {
@@ -152,7 +152,7 @@ public final class TransactionCheck implements SideCheck {
     lists.stop();
     threads.shutdown();
     long end = nanoClock.getAsLong() + TIMEOUT.toNanos();
-    Caller caller = caller(0);
+    TxnClient caller = caller(0);
     while (!(threads.isTerminated() && lists.isJudged() && caller.audit(bank))) {
       if (nanoClock.getAsLong() - end > 0) {
         incidents.add(

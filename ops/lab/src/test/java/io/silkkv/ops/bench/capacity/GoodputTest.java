@@ -3,8 +3,8 @@ package io.silkkv.ops.bench.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.ops.bench.report.MachineFacts;
+import io.silkkv.ops.bench.report.MedianRounds;
 import io.silkkv.ops.bench.report.Metric;
-import io.silkkv.ops.bench.report.Rounds;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.page.Document;
 import io.silkkv.ops.page.Statistic;
@@ -17,7 +17,7 @@ class GoodputTest {
   void anOverloadIsPlottedAtTheLoadThatWasReallySent() {
     Document document =
         Goodput.of(
-            Rounds.report("silkkv", "now", MachineFacts.read(0), List.of())
+            MedianRounds.report("silkkv", "now", MachineFacts.read(0), List.of())
                 .with(
                     List.of(
                         step(1, 200, 200, Double.NaN),

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.ops.bench.load.data.OracleStatistics;
 import io.silkkv.ops.bench.load.statistics.LoadResult;
-import io.silkkv.ops.bench.report.RoundsTest;
+import io.silkkv.ops.bench.report.MedianRoundsTest;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RerunsTest {
   private static LoadResult round(long errors, long wrong, String... invalid) {
-    LoadResult any = RoundsTest.measurement("a", "open", 1, 1, errors, List.of()).load();
+    LoadResult any = MedianRoundsTest.measurement("a", "open", 1, 1, errors, List.of()).load();
     return new LoadResult(
         true,
         1,

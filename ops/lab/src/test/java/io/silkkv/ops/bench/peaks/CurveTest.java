@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.ops.bench.report.BacklogTrend;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Measurement;
+import io.silkkv.ops.bench.report.MedianRounds;
+import io.silkkv.ops.bench.report.MedianRoundsTest;
 import io.silkkv.ops.bench.report.Metric;
-import io.silkkv.ops.bench.report.Rounds;
-import io.silkkv.ops.bench.report.RoundsTest;
 import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.page.Document;
 import java.util.List;
@@ -22,7 +22,7 @@ public class CurveTest {
 
   /** A round with this worst window, under a limit of 100 ms. */
   public static Measurement peak(String system, String workload, long millis, String... invalid) {
-    return RoundsTest.measurement(system, "open", 1, millis * 1_000_000, 0, List.of(invalid))
+    return MedianRoundsTest.measurement(system, "open", 1, millis * 1_000_000, 0, List.of(invalid))
         .withWorkload(workload)
         .with(
             Map.of(
@@ -35,7 +35,7 @@ public class CurveTest {
   }
 
   private static RunReport report(Measurement... rounds) {
-    return Rounds.report("silkkv", "now", MachineFacts.read(20_000_000), List.of(rounds));
+    return MedianRounds.report("silkkv", "now", MachineFacts.read(20_000_000), List.of(rounds));
   }
 
   @Test

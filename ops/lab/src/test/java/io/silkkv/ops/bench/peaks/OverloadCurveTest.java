@@ -9,8 +9,8 @@ import io.silkkv.ops.bench.load.statistics.OpStatistics;
 import io.silkkv.ops.bench.load.statistics.SecondStatistics;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Measurement;
+import io.silkkv.ops.bench.report.MedianRounds;
 import io.silkkv.ops.bench.report.Metric;
-import io.silkkv.ops.bench.report.Rounds;
 import io.silkkv.ops.page.Document;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ class OverloadCurveTest {
 
     Document curve =
         OverloadCurve.of(
-            Rounds.report("silkkv", "now", MachineFacts.read(0), steps), "overload.svg");
+            MedianRounds.report("silkkv", "now", MachineFacts.read(0), steps), "overload.svg");
 
     assertThat(curve.markdown())
         .containsSubsequence(

@@ -49,7 +49,7 @@ class RunnerTest {
     return name;
   }
 
-  private Step<String, String> step(String name) {
+  private SystemTurn<String, String> step(String name) {
     return (system, round) -> {
       happened.add(system + name + round);
       return List.of(system + name + round);

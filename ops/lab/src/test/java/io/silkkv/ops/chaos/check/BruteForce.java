@@ -1,17 +1,17 @@
 package io.silkkv.ops.chaos.check;
 
-import io.silkkv.ops.chaos.history.Operation;
+import io.silkkv.ops.chaos.history.RegisterOperation;
 import java.util.List;
 
 /** Tries every order of a few operations: slow, and too simple to be wrong. */
 final class BruteForce {
   private BruteForce() {}
 
-  static boolean linearizable(List<Operation> history) {
-    return search(history, new boolean[history.size()], Operation.ABSENT);
+  static boolean linearizable(List<RegisterOperation> history) {
+    return search(history, new boolean[history.size()], RegisterOperation.ABSENT);
   }
 
-  private static boolean search(List<Operation> history, boolean[] done, int state) {
+  private static boolean search(List<RegisterOperation> history, boolean[] done, int state) {
     boolean allEnded = true;
     for (int i = 0; i < history.size(); i++) {
       allEnded &= done[i] || history.get(i).isOpen();
@@ -20,7 +20,7 @@ final class BruteForce {
       return true;
     }
     for (int i = 0; i < history.size(); i++) {
-      Operation next = history.get(i);
+      RegisterOperation next = history.get(i);
       if (done[i] || !next.allows(state) || isAfterAnother(history, done, next)) {
         continue;
       }
@@ -34,7 +34,8 @@ final class BruteForce {
   }
 
   /** Whether another operation that is not placed yet had ended before this one was called. */
-  private static boolean isAfterAnother(List<Operation> history, boolean[] done, Operation next) {
+  private static boolean isAfterAnother(
+      List<RegisterOperation> history, boolean[] done, RegisterOperation next) {
     for (int i = 0; i < history.size(); i++) {
       if (!done[i] && history.get(i).ended() < next.called()) {
         return true;

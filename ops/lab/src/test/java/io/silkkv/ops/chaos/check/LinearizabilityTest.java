@@ -1,15 +1,15 @@
 package io.silkkv.ops.chaos.check;
 
-import static io.silkkv.ops.chaos.history.Operation.ABSENT;
-import static io.silkkv.ops.chaos.history.Operation.OPEN;
-import static io.silkkv.ops.chaos.history.Operation.compareAndSet;
-import static io.silkkv.ops.chaos.history.Operation.read;
-import static io.silkkv.ops.chaos.history.Operation.refused;
-import static io.silkkv.ops.chaos.history.Operation.write;
+import static io.silkkv.ops.chaos.history.RegisterOperation.ABSENT;
+import static io.silkkv.ops.chaos.history.RegisterOperation.OPEN;
+import static io.silkkv.ops.chaos.history.RegisterOperation.compareAndSet;
+import static io.silkkv.ops.chaos.history.RegisterOperation.read;
+import static io.silkkv.ops.chaos.history.RegisterOperation.refused;
+import static io.silkkv.ops.chaos.history.RegisterOperation.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.Seeded;
-import io.silkkv.ops.chaos.history.Operation;
+import io.silkkv.ops.chaos.history.RegisterOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -19,15 +19,15 @@ class LinearizabilityTest {
   private static final long LIMIT = 2_000_000;
   private static final int RANDOM_HISTORIES = 20_000;
 
-  private static Verdict check(Operation... history) {
+  private static Verdict check(RegisterOperation... history) {
     return Linearizability.check(List.of(history), LIMIT);
   }
 
-  private static void holds(Operation... history) {
+  private static void holds(RegisterOperation... history) {
     assertThat(check(history)).isInstanceOf(Verdict.Holds.class);
   }
 
-  private static void violated(Operation... history) {
+  private static void violated(RegisterOperation... history) {
     assertThat(check(history)).isInstanceOf(Verdict.Violated.class);
   }
 
@@ -103,7 +103,7 @@ class LinearizabilityTest {
 
   @Test
   void tooManyConfigurationsAreNoVerdict() {
-    List<Operation> history = new ArrayList<>();
+    List<RegisterOperation> history = new ArrayList<>();
     for (int i = 1; i <= 30; i++) {
       history.add(write(i, i, 1_000 + i, i));
     }
@@ -123,7 +123,7 @@ class LinearizabilityTest {
     Random random = new Random(seed);
     int good = 0;
     for (int i = 0; i < RANDOM_HISTORIES; i++) {
-      List<Operation> history = randomHistory(random);
+      List<RegisterOperation> history = randomHistory(random);
       boolean expected = BruteForce.linearizable(history);
       good += expected ? 1 : 0;
       assertThat(Linearizability.check(history, LIMIT))
@@ -133,9 +133,9 @@ class LinearizabilityTest {
     assertThat(good).isBetween(RANDOM_HISTORIES / 10, RANDOM_HISTORIES * 9 / 10);
   }
 
-  private static List<Operation> randomHistory(Random random) {
+  private static List<RegisterOperation> randomHistory(Random random) {
     int length = 2 + random.nextInt(6);
-    List<Operation> history = new ArrayList<>();
+    List<RegisterOperation> history = new ArrayList<>();
     for (int i = 0; i < length; i++) {
       long called = random.nextInt(20);
       long ended = random.nextInt(5) == 0 ? OPEN : called + 1 + random.nextInt(12);
@@ -156,21 +156,21 @@ class LinearizabilityTest {
   @Test
   void aHundredThousandOperationsOfOneRegisterAreJudgedWithoutGivingUp() {
     Random random = new Random(11);
-    List<Operation> history = simulate(random, 100_000, 12);
+    List<RegisterOperation> history = simulate(random, 100_000, 12);
     assertThat(Linearizability.check(history, 50_000_000)).isInstanceOf(Verdict.Holds.class);
     // One answer of an older state, in the middle: found.
     int at = history.size() / 2;
-    while (history.get(at).writes() || history.get(at).guard() != Operation.Guard.IS) {
+    while (history.get(at).writes() || history.get(at).guard() != RegisterOperation.Guard.IS) {
       at++;
     }
-    Operation right = history.get(at);
+    RegisterOperation right = history.get(at);
     history.set(at, read(right.worker(), right.called(), right.ended(), 1));
     assertThat(Linearizability.check(history, 50_000_000)).isInstanceOf(Verdict.Violated.class);
   }
 
   /** Workers on a true register: each operation takes effect somewhere in its time. */
-  private static List<Operation> simulate(Random random, int length, int workers) {
-    List<Operation> history = new ArrayList<>();
+  private static List<RegisterOperation> simulate(Random random, int length, int workers) {
+    List<RegisterOperation> history = new ArrayList<>();
     long[] free = new long[workers];
     int state = ABSENT;
     long now = 0;

@@ -13,7 +13,8 @@ class FeedChecksTest {
 
   private final List<Finding> findings = new ArrayList<>();
   private final FeedCounter tally = new FeedCounter("t", findings::add);
-  private final Lease lease = new Lease("e", Duration.ofSeconds(2), 0, SECOND, findings::add);
+  private final ExpiringKey lease =
+      new ExpiringKey("e", Duration.ofSeconds(2), 0, SECOND, findings::add);
   private final Sightings seen = new Sightings("w", true, findings::add);
 
   @Test

@@ -3,7 +3,7 @@ package io.silkkv.ops.chaos.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.ops.chaos.check.Finding;
-import io.silkkv.ops.chaos.history.Operation;
+import io.silkkv.ops.chaos.history.RegisterOperation;
 import org.junit.jupiter.api.Test;
 
 class RegisterTest {
@@ -51,16 +51,16 @@ class RegisterTest {
     register.version(8, 10);
     assertThat(register.history())
         .containsExactly(
-            Operation.read(0, 1, 2, Operation.ABSENT),
-            Operation.read(0, 3, 4, 8),
-            Operation.refused(0, 5, 6, 7));
+            RegisterOperation.read(0, 1, 2, RegisterOperation.ABSENT),
+            RegisterOperation.read(0, 3, 4, 8),
+            RegisterOperation.refused(0, 5, 6, 7));
   }
 
   @Test
   void whatMayStillComeAreOpenWrites() {
-    register.add(Operation.write(0, 1, 2, 1));
-    register.add(Operation.write(0, 3, Operation.OPEN, 2));
-    register.add(Operation.compareAndSet(0, 3, Operation.OPEN, 1, 3));
+    register.add(RegisterOperation.write(0, 1, 2, 1));
+    register.add(RegisterOperation.write(0, 3, RegisterOperation.OPEN, 2));
+    register.add(RegisterOperation.compareAndSet(0, 3, RegisterOperation.OPEN, 1, 3));
     assertThat(register.open()).containsExactlyInAnyOrder(2, 3);
   }
 }

@@ -7,7 +7,7 @@ import io.silkkv.client.KvView;
 import io.silkkv.ops.chaos.client.ScanReader;
 import io.silkkv.ops.chaos.range.Action.Change;
 import io.silkkv.ops.chaos.range.Action.Read;
-import io.silkkv.ops.chaos.txn.Outcome;
+import io.silkkv.ops.chaos.txn.WriteOutcome;
 import io.silkkv.raftsm.sim.World;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,20 +26,22 @@ record AsyncRangeCaller(World world, AsyncKvClient client) {
               Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
               world.note("end of " + call.plan + (cause == null ? "" : ": failed"));
               if (cause == null) {
-                call.end(Outcome.COMMITTED, versions);
+                call.end(WriteOutcome.COMMITTED, versions);
               } else {
                 call.end(
-                    cause instanceof KvException kv ? Requests.outcome(kv) : Outcome.REFUSED,
+                    cause instanceof KvException kv ? SdkActions.outcome(kv) : WriteOutcome.REFUSED,
                     Map.of());
               }
             });
   }
 
   private CompletableFuture<Map<Integer, Long>> send(Ranges.Open call) {
-    Plan plan = call.plan;
+    CallPlan plan = call.plan;
     return switch (plan.way()) {
       case WRITE ->
-          client.write(Requests.batch(plan)).thenApply(result -> Requests.versions(plan, result));
+          client
+              .write(SdkActions.batch(plan))
+              .thenApply(result -> SdkActions.versions(plan, result));
       case TRANSACT -> client.transact(run -> inTurn(call, action -> take(action, run)));
       case VIEW -> client.read(view -> inTurn(call, read -> take((Read) read, view)));
       case GET, SNAPSHOT_SCAN -> inTurn(call, read -> alone((Read) read));
@@ -60,30 +62,30 @@ record AsyncRangeCaller(World world, AsyncKvClient client) {
 
   private CompletableFuture<Sight> alone(Read read) {
     if (read.kind() == Read.Kind.GET) {
-      return client.get(Slots.key(read.from())).thenApply(Requests::got);
+      return client.get(Slots.key(read.from())).thenApply(SdkActions::got);
     }
     ScanReader reader = new ScanReader(world, read.reversed());
-    client.scan(Requests.options(read).snapshot()).subscribe(reader);
-    return reader.result().thenApply(Requests::scanned);
+    client.scan(SdkActions.options(read).snapshot()).subscribe(reader);
+    return reader.result().thenApply(SdkActions::scanned);
   }
 
   private static CompletableFuture<Sight> take(Action action, KvTransaction transaction) {
     if (action instanceof Read read) {
       return switch (read.kind()) {
-        case GET -> transaction.getAsync(Slots.key(read.from())).thenApply(Requests::got);
-        case SCAN -> transaction.scanAsync(Requests.options(read)).thenApply(Requests::scanned);
-        case COUNT -> transaction.countAsync(Requests.options(read)).thenApply(Sight::counted);
+        case GET -> transaction.getAsync(Slots.key(read.from())).thenApply(SdkActions::got);
+        case SCAN -> transaction.scanAsync(SdkActions.options(read)).thenApply(SdkActions::scanned);
+        case COUNT -> transaction.countAsync(SdkActions.options(read)).thenApply(Sight::counted);
       };
     }
-    Requests.make((Change) action, transaction);
+    SdkActions.make((Change) action, transaction);
     return CompletableFuture.completedFuture(null);
   }
 
   private static CompletableFuture<Sight> take(Read read, KvView view) {
     return switch (read.kind()) {
-      case GET -> view.getAsync(Slots.key(read.from())).thenApply(Requests::got);
-      case SCAN -> view.scanAsync(Requests.options(read)).thenApply(Requests::scanned);
-      case COUNT -> view.countAsync(Requests.options(read)).thenApply(Sight::counted);
+      case GET -> view.getAsync(Slots.key(read.from())).thenApply(SdkActions::got);
+      case SCAN -> view.scanAsync(SdkActions.options(read)).thenApply(SdkActions::scanned);
+      case COUNT -> view.countAsync(SdkActions.options(read)).thenApply(Sight::counted);
     };
   }
 }

@@ -2,7 +2,7 @@ package io.silkkv.ops.chaos.range;
 
 import io.silkkv.ops.chaos.range.Action.Change;
 import io.silkkv.ops.chaos.range.Action.Read;
-import io.silkkv.ops.chaos.txn.Outcome;
+import io.silkkv.ops.chaos.txn.WriteOutcome;
 import io.silkkv.raftsm.sim.World;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,7 +79,7 @@ final class KeySpaceModel {
   void carryOut(Ranges.Open call, Runnable done) {
     Consumer<Map<Integer, Long>> end =
         versions -> {
-          call.end(Outcome.COMMITTED, versions);
+          call.end(WriteOutcome.COMMITTED, versions);
           done.run();
         };
     switch (call.plan.way()) {
@@ -126,8 +126,8 @@ final class KeySpaceModel {
     private void see(Read read, List<Action> before) {
       Map<Integer, Stored> rows = new HashMap<>();
       shown.forEach((slot, page) -> rows.put(slot, page.row));
-      Table table = table(rows);
-      for (Change change : new Plan(call.plan.way(), before).changes()) {
+      SequentialMap table = table(rows);
+      for (Change change : new CallPlan(call.plan.way(), before).changes()) {
         table = table.with(change);
       }
       Sight sight = Sight.of(table.rows(read));
@@ -138,7 +138,7 @@ final class KeySpaceModel {
     }
 
     private void prepare() {
-      if (call.plan.way() == Plan.Way.GET) {
+      if (call.plan.way() == CallPlan.Way.GET) {
         end.accept(Map.of());
         return;
       }
@@ -179,7 +179,7 @@ final class KeySpaceModel {
 
     /** A transaction is acknowledged while it is still intents; a batch waits for its versions. */
     private void decide(List<Integer> all) {
-      boolean batch = call.plan.way() == Plan.Way.WRITE;
+      boolean batch = call.plan.way() == CallPlan.Way.WRITE;
       visit(all, slot -> true, this::finish, batch ? () -> end.accept(versions) : () -> {});
       if (failed) {
         world.after(world.between(0, 20), () -> new Run(call, end).read(0));
@@ -314,12 +314,12 @@ final class KeySpaceModel {
     return row == null ? NEVER : row.expiresAt;
   }
 
-  private static Table table(Map<Integer, Stored> rows) {
-    Table table = Table.empty();
+  private static SequentialMap table(Map<Integer, Stored> rows) {
+    SequentialMap table = SequentialMap.empty();
     rows.forEach(
         (slot, row) -> {
           if (row != null) {
-            table.cells().put(slot, new Table.Cell(row.value, row.version, false));
+            table.cells().put(slot, new SequentialMap.Cell(row.value, row.version, false));
           }
         });
     return table;

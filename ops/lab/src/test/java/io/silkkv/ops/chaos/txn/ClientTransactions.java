@@ -114,15 +114,15 @@ public final class ClientTransactions {
   }
 
   private static CompletableFuture<Boolean> judged(
-      CompletableFuture<Boolean> applied, Consumer<Outcome> checker) {
+      CompletableFuture<Boolean> applied, Consumer<WriteOutcome> checker) {
     return applied.whenComplete(
         (answer, thrown) -> {
           Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
           if (cause == null) {
-            checker.accept(answer ? Outcome.COMMITTED : Outcome.REFUSED);
+            checker.accept(answer ? WriteOutcome.COMMITTED : WriteOutcome.REFUSED);
           } else {
             boolean refused = cause instanceof KvException failure && !failure.maybeApplied();
-            checker.accept(refused ? Outcome.REFUSED : Outcome.UNKNOWN);
+            checker.accept(refused ? WriteOutcome.REFUSED : WriteOutcome.UNKNOWN);
           }
         });
   }

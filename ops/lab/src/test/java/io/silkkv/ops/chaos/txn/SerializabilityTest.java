@@ -76,15 +76,15 @@ class SerializabilityTest {
     return new Transaction(
         Long.parseLong(words[0]),
         Long.parseLong(words[1]),
-        List.of(Outcome.values()).get("CRU".indexOf(words[2])),
+        List.of(WriteOutcome.values()).get("CRU".indexOf(words[2])),
         Stream.of(words).skip(3).map(SerializabilityTest::step).toList());
   }
 
-  private static Step step(String text) {
+  private static ListStep step(String text) {
     int list = text.charAt(0) - 'x';
     List<Integer> elements = text.chars().skip(2).mapToObj(digit -> digit - '0').toList();
     return text.charAt(1) == '+'
-        ? new Step.Append(list, elements.get(0))
-        : new Step.Read(list, elements);
+        ? new ListStep.Append(list, elements.get(0))
+        : new ListStep.Read(list, elements);
   }
 }

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** What a {@link Caller} does, by plain gRPC in a simulation. It has one call at a time. */
+/** What a {@link TxnClient} does, by plain gRPC in a simulation. It has one call at a time. */
 final class SimulatedCaller {
   private static final int MOST_TRIES = 4;
 
@@ -40,19 +40,19 @@ final class SimulatedCaller {
   }
 
   void call(Lists.Call call, Runnable done) {
-    Consumer<Outcome> end =
+    Consumer<WriteOutcome> end =
         outcome -> {
           call.end(outcome);
           done.run();
         };
     List<String> keys = call.keys();
-    Runnable refused = () -> end.accept(Outcome.REFUSED);
+    Runnable refused = () -> end.accept(WriteOutcome.REFUSED);
     if (!call.writes() && keys.size() > 1 && random.nextBoolean()) {
       snapshot(
           keys,
           values -> {
             call.run(key -> values.getOrDefault(key, ""), values::put);
-            end.accept(Outcome.COMMITTED);
+            end.accept(WriteOutcome.COMMITTED);
           },
           refused);
     } else {
@@ -60,13 +60,13 @@ final class SimulatedCaller {
     }
   }
 
-  private void finish(Lists.Call call, Map<String, GetResponse> found, Consumer<Outcome> end) {
+  private void finish(Lists.Call call, Map<String, GetResponse> found, Consumer<WriteOutcome> end) {
     Map<String, String> written = new LinkedHashMap<>();
     call.run(
         key -> written.getOrDefault(key, found.get(key).getValue().toStringUtf8()), written::put);
     boolean plain = found.size() == 1 && random.nextInt(4) > 0;
     if (plain && written.isEmpty()) {
-      end.accept(Outcome.COMMITTED);
+      end.accept(WriteOutcome.COMMITTED);
       return;
     }
     WriteRequest.Builder request = WriteRequest.newBuilder();
@@ -168,9 +168,9 @@ final class SimulatedCaller {
   private void write(
       MethodDescriptor<WriteRequest, WriteResponse> method,
       WriteRequest.Builder request,
-      Consumer<Outcome> end) {
+      Consumer<WriteOutcome> end) {
     if (request.getMutationsCount() == 0 || random.nextInt(4) == 0) {
-      send(method, request.build(), 1, Outcome.REFUSED, end);
+      send(method, request.build(), 1, WriteOutcome.REFUSED, end);
       return;
     }
     // It acknowledges nothing: a shard that is new to it would take its session for expired.
@@ -179,16 +179,21 @@ final class SimulatedCaller {
     if (twice) {
       cluster.call(method, request.build(), response -> {}, error -> {});
     }
-    send(method, request.build(), MOST_TRIES, twice ? Outcome.UNKNOWN : Outcome.REFUSED, end);
+    send(
+        method,
+        request.build(),
+        MOST_TRIES,
+        twice ? WriteOutcome.UNKNOWN : WriteOutcome.REFUSED,
+        end);
   }
 
   private void send(
       MethodDescriptor<WriteRequest, WriteResponse> method,
       WriteRequest request,
       int tries,
-      Outcome soFar,
-      Consumer<Outcome> end) {
-    Consumer<Outcome> again =
+      WriteOutcome soFar,
+      Consumer<WriteOutcome> end) {
+    Consumer<WriteOutcome> again =
         known ->
             world.after(
                 world.between(1, 300),
@@ -201,12 +206,12 @@ final class SimulatedCaller {
         response -> {
           // An answer may also be lost on its way to the application.
           if (tries > 1 && random.nextInt(10) == 0) {
-            again.accept(Outcome.UNKNOWN);
+            again.accept(WriteOutcome.UNKNOWN);
           } else {
-            end.accept(response.getApplied() ? Outcome.COMMITTED : Outcome.REFUSED);
+            end.accept(response.getApplied() ? WriteOutcome.COMMITTED : WriteOutcome.REFUSED);
           }
         },
-        error -> again.accept(error.getApplied() == Applied.NEVER ? soFar : Outcome.UNKNOWN));
+        error -> again.accept(error.getApplied() == Applied.NEVER ? soFar : WriteOutcome.UNKNOWN));
   }
 
   private static ByteString bytes(String text) {

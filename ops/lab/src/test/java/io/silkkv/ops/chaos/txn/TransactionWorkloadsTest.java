@@ -66,22 +66,22 @@ class TransactionWorkloadsTest {
           (validatesReads ? read : written)
               .keySet().stream().allMatch(key -> store.getOrDefault(key, "").equals(read.get(key)));
       store.putAll(valid ? written : Map.of());
-      Outcome known = valid ? Outcome.COMMITTED : Outcome.REFUSED;
-      call.end(seeded.random().nextInt(10) == 0 ? Outcome.UNKNOWN : known);
+      WriteOutcome known = valid ? WriteOutcome.COMMITTED : WriteOutcome.REFUSED;
+      call.end(seeded.random().nextInt(10) == 0 ? WriteOutcome.UNKNOWN : known);
     };
   }
 
   @Test
   void aHistoryIsWrittenForElle() throws IOException {
     StringWriter out = new StringWriter();
-    List<Step> steps = List.of(new Step.Append(1, 2), new Step.Read(1, List.of(2)));
+    List<ListStep> steps = List.of(new ListStep.Append(1, 2), new ListStep.Read(1, List.of(2)));
     try (ElleFile file = new ElleFile(out)) {
       file.record(0, 0, null, steps);
-      file.record(1, 0, Outcome.COMMITTED, steps);
+      file.record(1, 0, WriteOutcome.COMMITTED, steps);
       file.record(2, 2, null, List.of());
-      file.record(3, 2, Outcome.UNKNOWN, List.of());
+      file.record(3, 2, WriteOutcome.UNKNOWN, List.of());
       file.record(4, 4, null, List.of());
-      file.record(5, 4, Outcome.REFUSED, List.of());
+      file.record(5, 4, WriteOutcome.REFUSED, List.of());
     }
     assertThat(out.toString())
         .isEqualToIgnoringWhitespace(
@@ -100,7 +100,7 @@ class TransactionWorkloadsTest {
     Bank bank = new Bank();
     Bank.Transfer transfer = bank.begin(seeded.random());
     Bank.Audit early = bank.audit();
-    bank.end(transfer, Outcome.COMMITTED);
+    bank.end(transfer, WriteOutcome.COMMITTED);
     Map<String, String> whole = values(transfer, 1);
     Map<String, String> half = values(transfer, 1);
     half.remove(transfer.deltas().keySet().iterator().next());
@@ -117,13 +117,13 @@ class TransactionWorkloadsTest {
 
   @Test
   void anAuditAllowsAnUnknownTransferButNoRefusedOne() {
-    for (Outcome outcome : List.of(Outcome.UNKNOWN, Outcome.REFUSED)) {
+    for (WriteOutcome outcome : List.of(WriteOutcome.UNKNOWN, WriteOutcome.REFUSED)) {
       Bank bank = new Bank();
       Bank.Transfer transfer = bank.begin(seeded.random());
       bank.end(transfer, outcome);
       assertThat(bank.audit().fault(Map.of())).isEmpty();
       assertThat(bank.audit().fault(values(transfer, 1)).isEmpty())
-          .isEqualTo(outcome == Outcome.UNKNOWN);
+          .isEqualTo(outcome == WriteOutcome.UNKNOWN);
     }
   }
 

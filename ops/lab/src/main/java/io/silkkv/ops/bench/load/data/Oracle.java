@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Knows what reads may return, whatever the order in which a correct system ran what was under way
  * at the same time. Every read value of at least 20 bytes is checked for being intact and belonging
  * to its key; a sample of the keys is checked for lost and stale writes too, with a {@link
- * KeyVersions} each. Reports only what no order explains: a write of unknown outcome may show now,
- * later or never.
+ * AllowedVersions} each. Reports only what no order explains: a write of unknown outcome may show
+ * now, later or never.
  *
  * <p>It sees only what goes through it: it must be as old as the data, and all writers must use it.
  * Thread-safe.
@@ -27,7 +27,7 @@ public final class Oracle {
   private final KeyFormat keys;
   private final LoadValues values;
   private final int sampleOneIn;
-  private final ConcurrentHashMap<Long, KeyVersions> registers = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Long, AllowedVersions> registers = new ConcurrentHashMap<>();
   private final LongAdder checked = new LongAdder();
   private final LongAdder mismatches = new LongAdder();
   private volatile long presentKeys;
@@ -73,10 +73,10 @@ public final class Oracle {
   /** A write between its start and its outcome. */
   public static final class Write {
     private final byte[] value;
-    private final @Nullable KeyVersions register;
+    private final @Nullable AllowedVersions register;
     private final long version;
 
-    Write(byte[] value, @Nullable KeyVersions register, long version) {
+    Write(byte[] value, @Nullable AllowedVersions register, long version) {
       this.value = value;
       this.register = register;
       this.version = version;
@@ -101,9 +101,9 @@ public final class Oracle {
   /** A read between its start and its answer. */
   public final class Read {
     private final long key;
-    private final KeyVersions.@Nullable OpenRead open;
+    private final AllowedVersions.@Nullable OpenRead open;
 
-    private Read(long key, KeyVersions.@Nullable OpenRead open) {
+    private Read(long key, AllowedVersions.@Nullable OpenRead open) {
       this.key = key;
       this.open = open;
     }
@@ -127,7 +127,7 @@ public final class Oracle {
    * @param number of the operation; makes the value differ from those of other puts of the key
    */
   public Write beginPut(long key, long number, int bytes) {
-    KeyVersions register = register(key);
+    AllowedVersions register = register(key);
     if (register == null) {
       return new Write(values.value(key, number, bytes), null, 0);
     }
@@ -137,22 +137,22 @@ public final class Oracle {
 
   /** A read is about to be sent. */
   public Read beginRead(long key) {
-    KeyVersions register = register(key);
+    AllowedVersions register = register(key);
     return new Read(key, register == null ? null : register.beginRead());
   }
 
-  private @Nullable KeyVersions register(long key) {
+  private @Nullable AllowedVersions register(long key) {
     if (Long.remainderUnsigned(Bits.mix(~key), sampleOneIn) != 0) {
       return null;
     }
-    KeyVersions known = registers.get(key);
+    AllowedVersions known = registers.get(key);
     if (known != null || registers.mappingCount() >= MAX_REGISTERS) {
       return known;
     }
-    return registers.computeIfAbsent(key, index -> new KeyVersions(values, index));
+    return registers.computeIfAbsent(key, index -> new AllowedVersions(values, index));
   }
 
-  private void check(long key, KeyVersions.@Nullable OpenRead open, byte @Nullable [] value) {
+  private void check(long key, AllowedVersions.@Nullable OpenRead open, byte @Nullable [] value) {
     if (value != null
         && value.length >= LoadValues.HEADER_BYTES
         && !LoadValues.belongs(value, key)) {

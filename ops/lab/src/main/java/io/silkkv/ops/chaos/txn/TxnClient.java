@@ -20,12 +20,12 @@ import java.util.random.RandomGenerator;
 /**
  * Carries out the calls of both workloads through the SDK, each in one of its ways. For one thread.
  */
-final class Caller {
+final class TxnClient {
   private final KvClient client;
   private final RandomGenerator random;
   private final Consumer<Finding> findings;
 
-  Caller(KvClient client, RandomGenerator random, Consumer<Finding> findings) {
+  TxnClient(KvClient client, RandomGenerator random, Consumer<Finding> findings) {
     this.client = client;
     this.random = random;
     this.findings = findings;
@@ -40,12 +40,12 @@ final class Caller {
   }
 
   private void call(Lists.Call call) {
-    Outcome outcome = outcome(() -> carryOut(call));
+    WriteOutcome outcome = outcome(() -> carryOut(call));
     call.end(outcome);
-    if (call.isLast() && outcome == Outcome.COMMITTED) {
+    if (call.isLast() && outcome == WriteOutcome.COMMITTED) {
       KvBatch deletes = KvBatch.create();
       call.keys().forEach(deletes::delete);
-      Outcome unused = outcome(() -> client.commit(deletes).applied());
+      WriteOutcome unused = outcome(() -> client.commit(deletes).applied());
     }
   }
 
@@ -129,11 +129,11 @@ final class Caller {
     return entry.map(KvEntry::valueText).orElse("");
   }
 
-  private static Outcome outcome(BooleanSupplier applied) {
+  private static WriteOutcome outcome(BooleanSupplier applied) {
     try {
-      return applied.getAsBoolean() ? Outcome.COMMITTED : Outcome.REFUSED;
+      return applied.getAsBoolean() ? WriteOutcome.COMMITTED : WriteOutcome.REFUSED;
     } catch (KvException failure) {
-      return failure.maybeApplied() ? Outcome.UNKNOWN : Outcome.REFUSED;
+      return failure.maybeApplied() ? WriteOutcome.UNKNOWN : WriteOutcome.REFUSED;
     }
   }
 }

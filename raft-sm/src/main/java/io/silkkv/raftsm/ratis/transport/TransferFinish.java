@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * <p>Only the last step is needed for safety. The others have a time limit, because a slow disk may
  * be the reason for the transfer. One per group. Thread-safe.
  */
-final class LeaderTransfer {
-  private static final Logger LOG = LoggerFactory.getLogger(LeaderTransfer.class);
+final class TransferFinish {
+  private static final Logger LOG = LoggerFactory.getLogger(TransferFinish.class);
 
   /** The target may win its election some time after Ratis gave up waiting for it. */
   private static final Duration LEASE_PAUSE = Duration.ofSeconds(15);
@@ -62,7 +62,7 @@ final class LeaderTransfer {
   /** Who was last told to campaign. */
   private volatile @Nullable Candidate invited;
 
-  LeaderTransfer(Supplier<ReadGate> gate, LongSupplier nanoTime) {
+  TransferFinish(Supplier<ReadGate> gate, LongSupplier nanoTime) {
     this.gate = gate;
     this.nanoTime = nanoTime;
   }

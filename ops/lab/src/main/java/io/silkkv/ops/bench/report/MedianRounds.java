@@ -15,10 +15,10 @@ import java.util.Set;
  * with the median round and the range of all. Faults are added up, and one invalid round makes its
  * rows invalid.
  */
-public final class Rounds {
+public final class MedianRounds {
   private static final double NANOS_PER_MICRO = 1e3;
 
-  private Rounds() {}
+  private MedianRounds() {}
 
   /** What the rounds of one row share. */
   private record Key(String system, String workload, String op) {}

@@ -3,7 +3,7 @@ package io.silkkv.ops.chaos.range;
 import java.util.List;
 
 /** What a call is to do, at one moment. Its changes do not depend on what it reads. */
-record Plan(Way way, List<Action> actions) {
+record CallPlan(Way way, List<Action> actions) {
   /** The method of the client. */
   enum Way {
     GET,

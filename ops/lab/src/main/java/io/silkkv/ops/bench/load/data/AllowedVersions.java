@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The starts and ends lie outside of the real ones, so that a correct system is never blamed.
  * Thread-safe.
  */
-final class KeyVersions {
+final class AllowedVersions {
   /** The length of a key that was never put. */
   private static final int ABSENT = -1;
 
@@ -68,7 +68,7 @@ final class KeyVersions {
     /** The floor of the register when the read began. */
     private final long floor;
 
-    @GuardedBy("Register.this")
+    @GuardedBy("AllowedVersions.this")
     private boolean closed;
 
     private OpenRead(long floor) {
@@ -81,7 +81,7 @@ final class KeyVersions {
      * @return what is wrong, null for nothing
      */
     @Nullable String answered(byte @Nullable [] value) {
-      synchronized (KeyVersions.this) {
+      synchronized (AllowedVersions.this) {
         close();
         return judge(floor, value);
       }
@@ -89,7 +89,7 @@ final class KeyVersions {
 
     /** Idempotent. */
     void close() {
-      synchronized (KeyVersions.this) {
+      synchronized (AllowedVersions.this) {
         if (!closed) {
           closed = true;
           forgetRead(floor);
@@ -98,7 +98,7 @@ final class KeyVersions {
     }
   }
 
-  KeyVersions(LoadValues values, long key) {
+  AllowedVersions(LoadValues values, long key) {
     this.values = values;
     this.key = key;
     add(0, ABSENT, 0);

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The permission that a gRPC method or an HTTP route needs of its caller. */
-enum Permission {
+enum RequiredPermission {
   PUBLIC,
   /** Any user. The keys of a call are checked besides. */
   USER,
@@ -15,7 +15,7 @@ enum Permission {
   ADMIN,
   NODE;
 
-  private static final Map<String, Permission> NEEDED = new HashMap<>();
+  private static final Map<String, RequiredPermission> NEEDED = new HashMap<>();
 
   /** A backup or an ingest makes thousands of these. Its other calls tell the audit log of it. */
   private static final Set<String> ROUTINE = new HashSet<>();
@@ -60,7 +60,7 @@ enum Permission {
     need(MONITOR, "silkkv.v1.Transfer", "GetTime");
   }
 
-  private static void need(Permission permission, String service, String... methods) {
+  private static void need(RequiredPermission permission, String service, String... methods) {
     Stream.of(methods).forEach(method -> NEEDED.put(service + "/" + method, permission));
   }
 
@@ -70,7 +70,7 @@ enum Permission {
   }
 
   /** Of a full method name or a route. What is not listed is closed to all users. */
-  static Permission of(String call) {
+  static RequiredPermission of(String call) {
     return NEEDED.getOrDefault(call, NODE);
   }
 

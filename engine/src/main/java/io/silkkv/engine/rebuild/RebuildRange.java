@@ -7,10 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The keys of {@code [start, end)}. */
-public record KeyRange(Slice start, Slice end) {
-  static KeyRange of(TableMetadata table) {
+public record RebuildRange(Slice start, Slice end) {
+  static RebuildRange of(TableMetadata table) {
     Slice largest = table.largest();
-    return new KeyRange(table.smallest(), table.endsBefore(largest) ? largest : after(largest));
+    return new RebuildRange(table.smallest(), table.endsBefore(largest) ? largest : after(largest));
   }
 
   /** The smallest key that is greater than the given one. */
@@ -19,10 +19,10 @@ public record KeyRange(Slice start, Slice end) {
   }
 
   /** The keys that are in both lists, which are in key order. */
-  public static List<KeyRange> common(List<KeyRange> some, List<KeyRange> others) {
-    List<KeyRange> common = new ArrayList<>();
-    for (KeyRange one : some) {
-      for (KeyRange other : others) {
+  public static List<RebuildRange> common(List<RebuildRange> some, List<RebuildRange> others) {
+    List<RebuildRange> common = new ArrayList<>();
+    for (RebuildRange one : some) {
+      for (RebuildRange other : others) {
         if (one.contains(other.start)) {
           common.add(other.cutBy(one));
         } else if (other.contains(one.start)) {
@@ -38,8 +38,8 @@ public record KeyRange(Slice start, Slice end) {
   }
 
   /** The first part of this range that lies wholly inside or wholly outside another. */
-  KeyRange cutBy(KeyRange other) {
+  RebuildRange cutBy(RebuildRange other) {
     Slice bound = other.start.compareTo(start) > 0 ? other.start : other.end;
-    return bound.compareTo(start) > 0 && contains(bound) ? new KeyRange(start, bound) : this;
+    return bound.compareTo(start) > 0 && contains(bound) ? new RebuildRange(start, bound) : this;
   }
 }

@@ -8,12 +8,12 @@ package io.silkkv.raftsm.read;
  * @param refused reads that were refused, because the leader did not answer, the log was not
  *     applied in time, or the state was older than allowed
  */
-public record ReadStatistics(long rounds, long shared, long refused) {
-  public static final ReadStatistics NONE = new ReadStatistics(0, 0, 0);
+public record FollowerReadStatistics(long rounds, long shared, long refused) {
+  public static final FollowerReadStatistics NONE = new FollowerReadStatistics(0, 0, 0);
 
   /** Both together. */
-  public ReadStatistics plus(ReadStatistics other) {
-    return new ReadStatistics(
+  public FollowerReadStatistics plus(FollowerReadStatistics other) {
+    return new FollowerReadStatistics(
         rounds + other.rounds, shared + other.shared, refused + other.refused);
   }
 }

@@ -8,7 +8,7 @@ import io.silkkv.client.ScanOptions;
 import io.silkkv.client.WriteResult;
 import io.silkkv.ops.chaos.range.Action.Change;
 import io.silkkv.ops.chaos.range.Action.Read;
-import io.silkkv.ops.chaos.txn.Outcome;
+import io.silkkv.ops.chaos.txn.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Actions in the terms of the SDK, and its answers in those of the checkers. */
-final class Requests {
+final class SdkActions {
   private static final int PAGE_BYTES = 1 << 10;
 
-  private Requests() {}
+  private SdkActions() {}
 
   static ScanOptions options(Read read) {
     ScanOptions options =
@@ -29,7 +29,7 @@ final class Requests {
     return read.reversed() ? options.reversed() : options;
   }
 
-  static KvBatch batch(Plan plan) {
+  static KvBatch batch(CallPlan plan) {
     KvBatch batch = KvBatch.create();
     for (Change change : plan.changes()) {
       String key = Slots.key(change.from());
@@ -66,7 +66,7 @@ final class Requests {
     }
   }
 
-  static Map<Integer, Long> versions(Plan plan, WriteResult result) {
+  static Map<Integer, Long> versions(CallPlan plan, WriteResult result) {
     Map<Integer, Long> versions = new TreeMap<>();
     for (Change change : plan.changes()) {
       if (change.kind() != Change.Kind.DELETE_RANGE) {
@@ -81,7 +81,7 @@ final class Requests {
   }
 
   static Sight scanned(List<KvEntry> entries) {
-    return Sight.of(entries.stream().map(Requests::row).toList());
+    return Sight.of(entries.stream().map(SdkActions::row).toList());
   }
 
   private static Sight.Row row(KvEntry entry) {
@@ -89,7 +89,7 @@ final class Requests {
         Slots.of(entry.keyText()), Long.parseLong(entry.valueText()), entry.version());
   }
 
-  static Outcome outcome(KvException failure) {
-    return failure.maybeApplied() ? Outcome.UNKNOWN : Outcome.REFUSED;
+  static WriteOutcome outcome(KvException failure) {
+    return failure.maybeApplied() ? WriteOutcome.UNKNOWN : WriteOutcome.REFUSED;
   }
 }

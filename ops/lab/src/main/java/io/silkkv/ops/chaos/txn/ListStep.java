@@ -3,11 +3,11 @@ package io.silkkv.ops.chaos.txn;
 import java.util.List;
 
 /** What a transaction does with one list. Lists and elements are numbers. */
-sealed interface Step {
+sealed interface ListStep {
   int list();
 
   /** No two appends have the same element. */
-  record Append(int list, int element) implements Step {
+  record Append(int list, int element) implements ListStep {
     @Override
     public String toString() {
       return "append " + element + " to list " + list;
@@ -15,7 +15,7 @@ sealed interface Step {
   }
 
   /** Its elements mean nothing unless the transaction has committed. */
-  record Read(int list, List<Integer> elements) implements Step {
+  record Read(int list, List<Integer> elements) implements ListStep {
     public Read {
       elements = List.copyOf(elements);
     }

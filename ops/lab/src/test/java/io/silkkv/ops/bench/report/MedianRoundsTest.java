@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-public class RoundsTest {
+public class MedianRoundsTest {
 
   @Test
   void interleavedRoundsOfASystemBecomeOneRowWithMedianAndRange() {
@@ -88,7 +88,7 @@ public class RoundsTest {
   }
 
   private static RunReport report(Measurement... measurements) {
-    return Rounds.report(
+    return MedianRounds.report(
         "bench", "2026-11-30T00:00:00Z", SyntheticRun.MACHINE, List.of(measurements));
   }
 

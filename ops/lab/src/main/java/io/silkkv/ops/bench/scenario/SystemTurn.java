@@ -5,7 +5,7 @@ import java.util.List;
 
 /** One turn of a system: phases of load, and the event that happens beside them. */
 @FunctionalInterface
-public interface Step<S, R> {
+public interface SystemTurn<S, R> {
   /** Returns what is to be reported, which may be nothing. */
   List<R> play(S system, int round) throws IOException, InterruptedException;
 

@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
  * <p>A lock is an empty object, so that a full volume takes it, which its holder keeps rewriting.
  * Its age is measured against the reader's own lock, so no two clocks are compared. Thread-safe.
  */
-final class Lease implements AutoCloseable {
+final class BackupLock implements AutoCloseable {
   static final Duration EXPIRY = Duration.ofMinutes(3);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+  private static final Logger LOG = LoggerFactory.getLogger(BackupLock.class);
   private static final String LOCKS = "locks";
   private static final Pattern NAME =
       Pattern.compile(
@@ -78,7 +78,7 @@ final class Lease implements AutoCloseable {
     }
 
     /**
-     * @param id of the backup that it is on, or else of the lease
+     * @param id of the backup that it is on, or else of the lock
      */
     boolean held(Kind kind, String id) {
       return all.stream()
@@ -94,7 +94,7 @@ final class Lease implements AutoCloseable {
     }
   }
 
-  private Lease(ObjectStore store, Kind kind, String suffix, CommandRuntime runtime) {
+  private BackupLock(ObjectStore store, Kind kind, String suffix, CommandRuntime runtime) {
     this.store = store;
     this.runtime = runtime;
     this.id = runtime.newId().toString();
@@ -103,13 +103,13 @@ final class Lease implements AutoCloseable {
   }
 
   /** The lock is first written by {@link #writeAndList}. */
-  static Lease take(ObjectStore store, Kind kind, CommandRuntime runtime) {
-    return new Lease(store, kind, "", runtime);
+  static BackupLock take(ObjectStore store, Kind kind, CommandRuntime runtime) {
+    return new BackupLock(store, kind, "", runtime);
   }
 
   /** A lock on one backup, which is first written by {@link #writeAndList}. */
-  static Lease take(BackupCatalog catalog, Kind kind, String backupId) {
-    return new Lease(catalog.store(), kind, "_" + backupId, catalog.runtime());
+  static BackupLock take(BackupCatalog catalog, Kind kind, String backupId) {
+    return new BackupLock(catalog.store(), kind, "_" + backupId, catalog.runtime());
   }
 
   private Moment now() {
@@ -147,7 +147,7 @@ final class Lease implements AutoCloseable {
     var started = now();
     store.put(LOCKS + "/" + name, new byte[0]);
     if (renewals == null) {
-      renewals = Task.start(runtime, "backup-lease", this::keepRenewing);
+      renewals = Task.start(runtime, "backup-lock", this::keepRenewing);
     }
     if (!lapsed()) {
       renewed = started;

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * A sorted map that takes one call at a time: what the store must seem to be. Nobody changes one
  * once it has been returned.
  */
-record Table(NavigableMap<Integer, Cell> cells) {
+record SequentialMap(NavigableMap<Integer, Cell> cells) {
   /**
    * @param version 0 if its writer was not told
    */
@@ -24,12 +24,12 @@ record Table(NavigableMap<Integer, Cell> cells) {
     }
   }
 
-  static Table empty() {
-    return new Table(new TreeMap<>());
+  static SequentialMap empty() {
+    return new SequentialMap(new TreeMap<>());
   }
 
   /** The tables in which one more key has expired. */
-  List<Table> expiries() {
+  List<SequentialMap> expiries() {
     return cells.entrySet().stream()
         .filter(cell -> cell.getValue().expires())
         .map(cell -> with(Change.deleteRange(cell.getKey(), cell.getKey() + 1)))
@@ -37,8 +37,8 @@ record Table(NavigableMap<Integer, Cell> cells) {
   }
 
   /** Empty if the call would have returned something else here. */
-  Optional<Table> after(Call call) {
-    Table table = this;
+  Optional<SequentialMap> after(Call call) {
+    SequentialMap table = this;
     Iterator<Sight> sights = call.sights().iterator();
     for (Action action : call.plan().actions()) {
       if (action instanceof Change change) {
@@ -58,7 +58,7 @@ record Table(NavigableMap<Integer, Cell> cells) {
     return Optional.of(table);
   }
 
-  Table with(Change change) {
+  SequentialMap with(Change change) {
     NavigableMap<Integer, Cell> next = new TreeMap<>(cells);
     int slot = change.from();
     switch (change.kind()) {
@@ -69,7 +69,7 @@ record Table(NavigableMap<Integer, Cell> cells) {
               slot, new Cell(1, 0, false), (old, one) -> new Cell(old.value + 1, 0, old.expires));
       case TOUCH -> next.computeIfPresent(slot, (same, old) -> new Cell(old.value, 0, true));
     }
-    return new Table(next);
+    return new SequentialMap(next);
   }
 
   /** With the rows of a count too. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class LeaseTest {
+class BackupLockTest {
   private Instant now = Instant.ofEpochSecond(1_000_000);
   private long nanos;
 
@@ -19,13 +19,15 @@ class LeaseTest {
   @CsvSource({"60, 60, false", "-3600, 60, false", "-3600, 180, true", "180, 0, true"})
   void aLeaseLapsesByEitherClock(
       long wallSeconds, long seconds, boolean lapsed, @TempDir Path dir) {
-    try (Lease lease =
-        Lease.take(
-            new DirectoryStore(dir), Lease.Kind.PRUNE, CommandRuntime.of(() -> now, () -> nanos))) {
+    try (BackupLock lock =
+        BackupLock.take(
+            new DirectoryStore(dir),
+            BackupLock.Kind.PRUNE,
+            CommandRuntime.of(() -> now, () -> nanos))) {
       now = now.plusSeconds(wallSeconds);
       nanos += Duration.ofSeconds(seconds).toNanos();
 
-      assertThat(lease.lapsed()).isEqualTo(lapsed);
+      assertThat(lock.lapsed()).isEqualTo(lapsed);
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.silkkv.ops.chaos.txn;
 
 /** What a caller has learned of a write. */
-public enum Outcome {
+public enum WriteOutcome {
   COMMITTED,
   /** It was not applied, and never will be. */
   REFUSED,

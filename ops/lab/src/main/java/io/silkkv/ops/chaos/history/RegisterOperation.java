@@ -18,7 +18,8 @@ import java.util.Locale;
  * @param expected a state
  * @param next the state afterwards, or {@link #SAME}
  */
-public record Operation(int worker, long called, long ended, Guard guard, int expected, int next) {
+public record RegisterOperation(
+    int worker, long called, long ended, Guard guard, int expected, int next) {
   /** The end of an operation whose outcome is unknown. */
   public static final long OPEN = Long.MAX_VALUE;
 
@@ -39,24 +40,24 @@ public record Operation(int worker, long called, long ended, Guard guard, int ex
   }
 
   /** A read that found a state. */
-  public static Operation read(int worker, long called, long ended, int found) {
-    return new Operation(worker, called, ended, Guard.IS, found, SAME);
+  public static RegisterOperation read(int worker, long called, long ended, int found) {
+    return new RegisterOperation(worker, called, ended, Guard.IS, found, SAME);
   }
 
   /** A put without a condition; {@link #ABSENT} for a delete. */
-  public static Operation write(int worker, long called, long ended, int next) {
-    return new Operation(worker, called, ended, Guard.ANY, ABSENT, next);
+  public static RegisterOperation write(int worker, long called, long ended, int next) {
+    return new RegisterOperation(worker, called, ended, Guard.ANY, ABSENT, next);
   }
 
   /** A conditional write whose condition held, or perhaps held when it is open. */
-  public static Operation compareAndSet(
+  public static RegisterOperation compareAndSet(
       int worker, long called, long ended, int expected, int next) {
-    return new Operation(worker, called, ended, Guard.IS, expected, next);
+    return new RegisterOperation(worker, called, ended, Guard.IS, expected, next);
   }
 
   /** A conditional write whose condition did not hold. */
-  public static Operation refused(int worker, long called, long ended, int expected) {
-    return new Operation(worker, called, ended, Guard.IS_NOT, expected, SAME);
+  public static RegisterOperation refused(int worker, long called, long ended, int expected) {
+    return new RegisterOperation(worker, called, ended, Guard.IS_NOT, expected, SAME);
   }
 
   /** Whether the outcome is unknown. */
@@ -65,8 +66,8 @@ public record Operation(int worker, long called, long ended, Guard guard, int ex
   }
 
   /** A copy with another end. */
-  public Operation until(long end) {
-    return new Operation(worker, called, end, guard, expected, next);
+  public RegisterOperation until(long end) {
+    return new RegisterOperation(worker, called, end, guard, expected, next);
   }
 
   /** Whether it changes the state. */

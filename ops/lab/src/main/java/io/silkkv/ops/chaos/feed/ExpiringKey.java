@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * A key that was put once, with a TTL. Times are nanoseconds of the recorder's monotonic clock. One
  * thread makes all its calls, and watchers only ask {@link #expiredAt}.
  */
-final class Lease {
+final class ExpiringKey {
   static final String NAME = "expiry";
 
   /** The log's clock stands while no replica runs, and faults may follow each other. */
@@ -26,7 +26,7 @@ final class Lease {
   private boolean gone;
 
   /** After a put that was acknowledged. */
-  Lease(String key, Duration ttl, long called, long ended, Consumer<Finding> findings) {
+  ExpiringKey(String key, Duration ttl, long called, long ended, Consumer<Finding> findings) {
     this.key = key;
     this.ttl = ttl;
     this.findings = findings;

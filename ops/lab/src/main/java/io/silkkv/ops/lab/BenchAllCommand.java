@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "all",
     description = {
-      "Measures all that docs/reference/benchmarks.md and the README show, and writes their tables and plots.",
+      "Measures all that the pages of benchmarks and the README show, and writes their tables and plots.",
       "Takes several hours of a quiet machine. Needs root, etcd, redis-server and 24 GiB of memory.",
     },
     sortOptions = false,

@@ -56,8 +56,6 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("tls.md#Use your own CA", "TlsIT"),
               entry("tls.md#Clients", "TlsIT")),
           Map.ofEntries(
-              entry(
-                  "benchmark-method.md", "need a quiet machine for hours; tests run them in small"),
               entry("benchmarks.md", "need a quiet machine for an hour; tests run them in small"),
               entry("kubernetes.md#Bulk jobs", "needs a Kubernetes cluster with room for a job"),
               entry(

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BenchAllCommandTest {
   private static final Path CHECKOUT = Path.of("../..");
   private static final String MANUAL = "docs/reference/benchmarks.md";
+  private static final String ENGINE = "engine/docs/benchmarks.md";
+
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   @TempDir private Path dir;
 
@@ -42,6 +44,8 @@ class BenchAllCommandTest {
         Stream.of("speed", "transactions", "features", "eventful", "slice")
             .map(BenchAllCommandTest::block)
             .collect(Collectors.joining()));
+    Files.createDirectories(dir.resolve(ENGINE).getParent());
+    Files.writeString(dir.resolve(ENGINE), block("engine"));
     StringBuilder readme = new StringBuilder("before\n");
     for (String row : List.of("steady-rate", "burst", "lone-puts", "puts", "gets")) {
       readme.append("| " + row + " | stale | b | c | d <!-- bench all: " + row + " --> |\n");
@@ -104,10 +108,11 @@ class BenchAllCommandTest {
   /** Statistics of a trial, or of a changed scenario, must not stand in the manual. */
   @Test
   void theManualShowsEachSectionsOwnCommandAndHowLongAllTake() throws IOException {
+    String pages =
+        Files.readString(CHECKOUT.resolve(MANUAL)) + Files.readString(CHECKOUT.resolve(ENGINE));
     int minutes = 0;
     for (String section : new Pages(CHECKOUT, dir).sections()) {
-      assertThat(CHECKOUT.resolve(MANUAL))
-          .content(UTF_8)
+      assertThat(pages)
           .contains(
               "<!-- bench all: "
                   + section
@@ -116,7 +121,7 @@ class BenchAllCommandTest {
                   + "\n```");
       minutes += Kinds.minutes(ScenarioFile.load(section, false, Map.of()));
     }
-    assertThat(CHECKOUT.resolve("docs/reference/benchmark-method.md"))
+    assertThat(CHECKOUT.resolve("ops/lab/docs/method.md"))
         .content(UTF_8)
         .contains("`bench all` takes about " + Math.round(minutes / 60.0) + " hours");
   }
@@ -125,11 +130,15 @@ class BenchAllCommandTest {
   void aResultReplacesItsBlockAndItsPlotsAndOtherBlocksStay() throws IOException {
     save("speed", "block.md", "new\n");
     save("speed", "a.svg", "<svg/>");
+    save("engine", "block.md", "alone\n");
+    save("engine", "b.svg", "<svg/>");
 
     assertThat(written(MANUAL))
         .startsWith("<!-- bench all: speed -->\n\nnew\n\n<!-- end -->\n" + block("transactions"))
         .isEqualTo(written(MANUAL));
     assertThat(dir.resolve("docs/reference/a.svg")).hasContent("<svg/>");
+    assertThat(dir.resolve(ENGINE)).content(UTF_8).contains("alone");
+    assertThat(dir.resolve("engine/docs/b.svg")).hasContent("<svg/>");
   }
 
   @Test

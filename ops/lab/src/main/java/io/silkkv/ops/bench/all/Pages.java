@@ -5,14 +5,15 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The files of a checkout that show statistics. The manual has a block for each section, which
- * names its scenario.
+ * The files of a checkout that show statistics. The pages of benchmarks have a block for each
+ * section, which names its scenario.
  *
  * <pre>
  * block := "&lt;!-- bench all: " scenario " --&gt;" text "&lt;!-- end --&gt;"
@@ -25,13 +26,22 @@ public record Pages(Path checkout, Path results) {
   static final String BLOCK = "block.md";
   static final String REPORT = "report.json";
   private static final String README = "README.md";
-  private static final String MANUAL = "docs/reference/benchmarks.md";
+  private static final List<String> BENCHMARKS =
+      List.of("docs/reference/benchmarks.md", "engine/docs/benchmarks.md");
   private static final String END = "<!-- end -->";
   private static final Pattern MARKER = Pattern.compile("<!-- bench all: ([\\w-]+) -->");
 
-  /** The names of the sections, in the manual's order. */
+  /** The names of the sections, in the pages' order. */
   public List<String> sections() throws IOException {
-    return MARKER.matcher(read(MANUAL)).results().map(marker -> marker.group(1)).toList();
+    List<String> all = new ArrayList<>();
+    for (String page : BENCHMARKS) {
+      all.addAll(sectionsOf(read(page)));
+    }
+    return all;
+  }
+
+  private static List<String> sectionsOf(CharSequence text) {
+    return MARKER.matcher(text).results().map(marker -> marker.group(1)).toList();
   }
 
   /**
@@ -42,24 +52,10 @@ public record Pages(Path checkout, Path results) {
    */
   Map<String, String> filled() throws IOException {
     Map<String, String> files = new TreeMap<>();
-    StringBuilder manual = read(MANUAL);
-    for (String section : sections()) {
-      String marker = "<!-- bench all: " + section + " -->";
-      int from = manual.indexOf(marker) + marker.length();
-      int to = manual.indexOf("<!--", from);
-      if (to < 0 || to != manual.indexOf(END, from)) {
-        throw ScenarioFile.refused(checkout.resolve(MANUAL) + " needs " + END + " after " + marker);
-      }
-      Path own = results.resolve(section);
-      if (Files.exists(own.resolve(BLOCK))) {
-        manual.replace(from, to, "\n\n" + Files.readString(own.resolve(BLOCK)) + "\n");
-        try (DirectoryStream<Path> plots = Files.newDirectoryStream(own, "*.svg")) {
-          for (Path plot : plots) {
-            files.put("docs/reference/" + plot.getFileName(), Files.readString(plot));
-          }
-        }
-      }
+    for (String page : BENCHMARKS) {
+      fill(page, files);
     }
+
     StringBuilder readme = read(README);
     for (Headline headline : Headline.ALL) {
       int to = readme.indexOf(headline.marker());
@@ -71,8 +67,33 @@ public record Pages(Path checkout, Path results) {
       readme.replace(from, to, headline.filled(readme.substring(from, to), results));
     }
     files.put(README, readme.toString());
-    files.put(MANUAL, manual.toString());
+
     return files;
+  }
+
+  /** Adds a page of benchmarks, and the plots beside it. */
+  private void fill(String page, Map<String, String> files) throws IOException {
+    StringBuilder text = read(page);
+    for (String section : sectionsOf(text)) {
+      String marker = "<!-- bench all: " + section + " -->";
+      int from = text.indexOf(marker) + marker.length();
+      int to = text.indexOf("<!--", from);
+      if (to < 0 || to != text.indexOf(END, from)) {
+        throw ScenarioFile.refused(checkout.resolve(page) + " needs " + END + " after " + marker);
+      }
+      Path own = results.resolve(section);
+      if (Files.exists(own.resolve(BLOCK))) {
+        text.replace(from, to, "\n\n" + Files.readString(own.resolve(BLOCK)) + "\n");
+        try (DirectoryStream<Path> plots = Files.newDirectoryStream(own, "*.svg")) {
+          for (Path plot : plots) {
+            files.put(
+                Path.of(page).resolveSibling(plot.getFileName()).toString(),
+                Files.readString(plot));
+          }
+        }
+      }
+    }
+    files.put(page, text.toString());
   }
 
   private StringBuilder read(String page) throws IOException {

@@ -351,26 +351,23 @@ class RatisFaultsTest {
   }
 
   @Test
-  void repliesThatDeposeALeaderExtendItsLease() throws IOException {
+  void repliesThatRejectALeaderExtendItsLease() throws IOException {
     Read.setLeaderLeaseEnabled(n1.properties(), true);
     lead(new Echo());
     List<CompletableFuture<RaftClientReply>> reads = new CopyOnWriteArrayList<>();
 
-    // The leader steps down only under this lock, which another thread may hold for an fsync.
-    synchronized (n1.division()) {
-      n1.peers().answerAppends(Answer.NOT_LEADER);
+    n1.peers().answerAppends(Answer.NOT_LEADER);
 
-      await(fixed("the lease of ReadGate, if Ratis' own ends at a suspend too"))
-          // Longer than the lease that the last accepted request gave.
-          .pollDelay(Duration.ofMillis(SHORT.toLong(MILLISECONDS)))
-          .pollInterval(Duration.ofMillis(30))
-          .atMost(HANG)
-          .until(
-              () -> {
-                reads.add(read());
-                return reads.stream().anyMatch(read -> read.isDone() && read.join().isSuccess());
-              });
-    }
+    await(fixed("the lease of ReadGate, if Ratis' own ends at a suspend too"))
+        // Longer than the lease that the last accepted request gave.
+        .pollDelay(Duration.ofMillis(SHORT.toLong(MILLISECONDS)))
+        .pollInterval(Duration.ofMillis(30))
+        .atMost(HANG)
+        .until(
+            () -> {
+              reads.add(read());
+              return reads.stream().anyMatch(read -> read.isDone() && read.join().isSuccess());
+            });
   }
 
   /** Sends heartbeats often, and never steps down for lack of answers. */

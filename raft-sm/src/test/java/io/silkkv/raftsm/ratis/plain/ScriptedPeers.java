@@ -24,7 +24,10 @@ final class ScriptedPeers implements AutoCloseable {
   enum Answer {
     ACCEPT,
     NONE,
-    /** They have moved on to the next term. */
+    /**
+     * They reject the sender as their leader. A real peer would also name a higher term; without
+     * one the leader does not step down, so no test races with that.
+     */
     NOT_LEADER
   }
 
@@ -83,7 +86,7 @@ final class ScriptedPeers implements AutoCloseable {
     return AppendEntriesReplyProto.newBuilder()
         .setServerReply(replyTo(request.getServerRequest(), accept))
         .setResult(accept ? AppendResult.SUCCESS : AppendResult.NOT_LEADER)
-        .setTerm(request.getLeaderTerm() + (accept ? 0 : 1))
+        .setTerm(request.getLeaderTerm())
         .setIsHearbeat(count == 0)
         .setMatchIndex(accept && count > 0 ? previous + count : -1)
         .setNextIndex(previous + count + 1)

@@ -3,12 +3,14 @@ package io.silkkv.ops.it;
 import io.silkkv.ops.local.Launcher;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/** The commits whose stored data must open. Tests build the last two from git's history. */
+/** The releases whose stored data must open. Only a build from git's history needs the commit. */
 enum Release {
   FIRST("e2a20c6", "0.1.0"),
   SECOND("a75fbf78", "0.1.0"),
@@ -16,11 +18,13 @@ enum Release {
   FOURTH("a91b9849", "0.2.0"),
   FIFTH("e7d87a6d", "0.3.0"),
   SIXTH("2a379498", "0.4.0"),
-  SEVENTH("e2c842bb", "0.5.0");
+  SEVENTH("e2c842bb", "0.5.0"),
+  EIGHTH("9103d0d5", "0.6.0");
 
   private static final String BUILD =
       "mvn -B -ntp -q -Dquick -DskipTests package -Dno-release -Psdk --projects=ops,client/sdk --also-make";
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
+  private static final Pattern VERSION = Pattern.compile("(?m)^  <version>(.+)</version>");
 
   private final String commit;
   private final String version;
@@ -30,13 +34,25 @@ enum Release {
     this.version = version;
   }
 
-  static Release latest() {
-    return values()[values().length - 1];
+  /** The newest release whose version is not this build's. */
+  static Release previous() {
+    Release newest = values()[values().length - 1];
+    return newest.version.equals(versionOfThisBuild()) ? values()[newest.ordinal() - 1] : newest;
   }
 
-  /** Unpacks what a killed cluster of this release has left; see {@link SampleData#main}. */
+  static String versionOfThisBuild() {
+    try {
+      String pom = Files.readString(Checkout.file("pom.xml"));
+      return VERSION.matcher(pom).results().findFirst().orElseThrow().group(1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Unpacks what a killed cluster of this release has left; see {@link SampleWriter}. */
   void unpackCluster(Path dir) throws IOException, InterruptedException {
-    Path stored = Checkout.file("ops/src/test/data/cluster-" + commit + ".tar.gz");
+    String name = compareTo(SEVENTH) <= 0 ? commit : version;
+    Path stored = Checkout.file("ops/src/test/data/cluster-" + name + ".tar.gz");
     Programs.output(dir, "tar", "-xzf", stored.toString());
   }
 

@@ -8,10 +8,8 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.local.ClusterRequest;
-import io.silkkv.ops.local.Launcher;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,21 +28,6 @@ final class SampleData {
   private static final List<String> ONCE = List.of("0-flushed", "z-flushed", "z-logged");
 
   private SampleData() {}
-
-  /** {@code DIR}: leaves there what killed clusters of the latest {@link Release} leave. */
-  public static void main(String[] args) throws Exception {
-    Launcher build = Release.latest().launcher();
-    Path dir = Path.of(args[0]);
-    try (TestCluster cluster = SampleFeatures.start(dir, STORED_CLUSTER, build)) {
-      new SampleRecording(cluster).write();
-      SampleLevelSeven sample = new SampleLevelSeven(cluster);
-      sample.write(build);
-      sample.killWhileASplitIsPrepared();
-    }
-    SampleIntents.LEVEL_SEVEN.write(dir, build);
-    SampleLevelEight.write(dir, build);
-    SampleIncarnation.write(dir, build);
-  }
 
   static void write(TestCluster cluster) {
     KvClient client = cluster.client();

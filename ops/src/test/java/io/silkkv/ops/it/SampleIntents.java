@@ -104,7 +104,7 @@ enum SampleIntents {
     }
   }
 
-  private static void removeReplicas(TestCluster cluster, long shard, String... nodes) {
+  static void removeReplicas(TestCluster cluster, long shard, String... nodes) {
     for (String node : nodes) {
       Invocation.silkkv("shard", "remove-replica", shard, node, "--deadline=60", cluster)
           .ends(0, "");

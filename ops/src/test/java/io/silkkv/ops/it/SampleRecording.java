@@ -7,10 +7,14 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.silkkv.client.KvClient;
+import io.silkkv.v1.Interval;
+import io.silkkv.v1.RecordedInterval;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -79,6 +83,32 @@ final class SampleRecording {
     assertThat(items(report, "busiestKeys").map(key -> key.get("key").getAsString()))
         .anyMatch(key -> key.contains(BUSY_KEY));
     assertHasSlowCall();
+  }
+
+  /** Since release 0.6.0, a node also records the calls whose work it did. */
+  static void assertHasServedCalls(Path root) throws IOException {
+    List<Interval> intervals = new ArrayList<>();
+    for (String node : List.of("n1", "n2", "n3")) {
+      try (Stream<Path> files = Files.list(root.resolve(node).resolve("data/diagnostics"))) {
+        for (Path file : files.toList()) {
+          intervals.addAll(intervals(ByteBuffer.wrap(Files.readAllBytes(file))));
+        }
+      }
+    }
+    assertThat(intervals)
+        .anyMatch(interval -> interval.getServedReads() > 0, "has served reads")
+        .anyMatch(interval -> interval.getServedWrites() > 0, "has served writes");
+  }
+
+  /** Each record begins with a magic number, its length and a checksum. */
+  private static List<Interval> intervals(ByteBuffer file) throws IOException {
+    List<Interval> intervals = new ArrayList<>();
+    int head = 3 * Integer.BYTES;
+    for (int at = 0, length; at < file.limit(); at += head + length) {
+      length = file.getInt(at + Integer.BYTES);
+      intervals.add(RecordedInterval.parseFrom(file.slice(at + head, length)).getInterval());
+    }
+    return intervals;
   }
 
   void assertHasSlowCall() throws IOException {

@@ -22,7 +22,7 @@ class StoredArchiveIT {
   @TempDir Path dir;
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.4.0", "0.5.0"})
+  @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0"})
   void bothStillRestore(String version) throws Exception {
     unpack(version);
     Path plain = dir.resolve("plain");
@@ -37,7 +37,7 @@ class StoredArchiveIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.4.0", "0.5.0"})
+  @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0"})
   void anEncryptedPointFillsACluster(String version) throws Exception {
     unpack(version);
     try (TestCluster empty = PointInTimeIT.started(dir.resolve("cluster"), 1, 1)) {
@@ -50,7 +50,7 @@ class StoredArchiveIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.4.0", "0.5.0"})
+  @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0"})
   void itsKeyIsReplaced(String version) throws Exception {
     unpack(version);
     Path encrypted = dir.resolve("encrypted");
@@ -66,8 +66,15 @@ class StoredArchiveIT {
   }
 
   @Test
-  void aPartialPointHasTheKeysBesideItsIngestDespiteStaleLocks() throws Exception {
-    unpack("0.5.0");
+  void aBackupHasTheWideTransactionThatAllPartsVotedFor() throws Exception {
+    unpack("0.6.0");
+    SampleLevelNine.assertBackupIsWhole(dir.resolve("votes"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.5.0", "0.6.0"})
+  void aPartialPointHasTheKeysBesideItsIngestDespiteStaleLocks(String version) throws Exception {
+    unpack(version);
     Path partial = dir.resolve("partial");
     assertThat(partial.resolve("locks")).isNotEmptyDirectory();
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Data directories that releases wrote with {@link SampleData#main} open whole. */
+/** Data directories that releases wrote with {@link SampleWriter} open whole. */
 @Tag("system")
 class StoredDataIT {
   @TempDir private Path dir;
@@ -74,7 +74,7 @@ class StoredDataIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"FOURTH, false", "FIFTH, true", "SIXTH, true", "SEVENTH, true"})
+  @CsvSource({"FOURTH, false", "FIFTH, true", "SIXTH, true", "SEVENTH, true", "EIGHTH, true"})
   void aClusterKilledWhileItPreparedASplitFinishesItAndItsBackupRestores(
       Release release, boolean hasRecordings) throws Exception {
     release.unpackCluster(dir);
@@ -99,7 +99,8 @@ class StoredDataIT {
     "FOURTH, LEVEL_SEVEN",
     "FIFTH, LEVEL_SEVEN",
     "SIXTH, LEVEL_SEVEN",
-    "SEVENTH, LEVEL_SEVEN"
+    "SEVENTH, LEVEL_SEVEN",
+    "EIGHTH, LEVEL_SEVEN"
   })
   void transactionsThatAReleaseLeftOpenEndAsTheirVotesSay(Release release, SampleIntents intents)
       throws Exception {
@@ -108,16 +109,36 @@ class StoredDataIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"SIXTH", "SEVENTH"})
+  @EnumSource(names = {"SIXTH", "SEVENTH", "EIGHTH"})
   void aKilledNodeWithCompressedEntriesAndWaitingRunsGoesOn(Release release) throws Exception {
     release.unpackCluster(dir);
     SampleLevelEight.assertWhole(dir);
   }
 
-  @Test
-  void aKilledNodeKeepsItsIncarnationIdAndItsTermAfterALoss() throws Exception {
-    Release.SEVENTH.unpackCluster(dir);
+  @ParameterizedTest
+  @EnumSource(names = {"SEVENTH", "EIGHTH"})
+  void aKilledNodeKeepsItsIncarnationIdAndItsTermAfterALoss(Release release) throws Exception {
+    release.unpackCluster(dir);
     SampleIncarnation.assertWhole(dir);
+  }
+
+  @Test
+  void openTransactionsOverRangesEndAsTheirVotesSayAndKeepTheirVersions() throws Exception {
+    Release.EIGHTH.unpackCluster(dir);
+    SampleLevelNine.assertWhole(dir);
+  }
+
+  @Test
+  void aKilledNodeKeepsItsSafeguards() throws Exception {
+    Release.EIGHTH.unpackCluster(dir);
+    new SampleSafeguards(dir).assertWhole();
+  }
+
+  /** The test of the prepared split asks {@code why} and {@code slow} about them. */
+  @Test
+  void storedRecordingsHaveServedCalls() throws Exception {
+    Release.EIGHTH.unpackCluster(dir);
+    SampleRecording.assertHasServedCalls(dir);
   }
 
   @Test

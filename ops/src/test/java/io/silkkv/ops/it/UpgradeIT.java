@@ -31,11 +31,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes and clients of the latest {@link Release} beside those of this build. */
+/**
+ * Nodes and clients of the {@linkplain Release#previous previous release} beside those of this
+ * build.
+ */
 @Tag("system")
 @Needs(Tool.GIT_HISTORY)
 class UpgradeIT {
-  private static final Release LATEST = Release.latest();
+  private static final Release PREVIOUS = Release.previous();
   private static final Duration DEADLINE = Duration.ofMinutes(1);
   private static final Duration SETTLE_LIMIT = Duration.ofMinutes(2);
 
@@ -45,17 +48,17 @@ class UpgradeIT {
   void transactionsAndALockOfItsSdkGoOnThroughARollingUpgrade() throws Exception {
     ClusterRequest request = ClusterRequest.exactly(3, TestPorts.inARow(30), 1);
     try (TestCluster cluster =
-        SampleFeatures.start(dir.resolve("cluster"), request, install(LATEST.launcher()))) {
+        SampleFeatures.start(dir.resolve("cluster"), request, install(PREVIOUS.launcher()))) {
       awaitFeatures(cluster);
       SampleRecording recording = new SampleRecording(cluster);
       recording.writeSlowCall();
       SampleLevelSeven sample = new SampleLevelSeven(cluster);
-      sample.write(LATEST.launcher());
+      sample.write(PREVIOUS.launcher());
 
       Launcher current = TestCluster.launcher();
       List<String> endpoints = cluster.local().spec().endpoints();
       Map<String, String> acknowledged;
-      try (ReleaseLoad load = new ReleaseLoad(LATEST, endpoints, dir.resolve("load.log"))) {
+      try (ReleaseLoad load = new ReleaseLoad(PREVIOUS, endpoints, dir.resolve("load.log"))) {
         load.assertGoesOn();
         install(current);
         for (String node : cluster.local().spec().nodeIds()) {
@@ -78,11 +81,11 @@ class UpgradeIT {
       String token = Files.readString(new SampleFeatures(cluster).watchToken()).strip();
       assertThat(
               Programs.output(
-                  LATEST.application(SdkApplication.class, String.join(",", endpoints), token)))
+                  PREVIOUS.application(SdkApplication.class, String.join(",", endpoints), token)))
           .isEqualTo(SdkApplication.PRINTS);
       assertOldClientWorks(cluster);
 
-      install(LATEST.launcher());
+      install(PREVIOUS.launcher());
       stop(cluster, "n1");
       assertThatThrownBy(() -> cluster.restart("n1")).hasMessageContaining("feature level 9");
 
@@ -97,7 +100,7 @@ class UpgradeIT {
 
   private void rollBackAndForth(TestCluster cluster, String node, Launcher current)
       throws Exception {
-    for (Launcher build : List.of(LATEST.launcher(), current)) {
+    for (Launcher build : List.of(PREVIOUS.launcher(), current)) {
       install(build);
       stop(cluster, node);
       cluster.restart(node);
@@ -152,7 +155,7 @@ class UpgradeIT {
   @Tag("soak")
   void splitsAndMergesGoOnThroughARollingUpgrade() throws Exception {
     Launcher current = TestCluster.launcher();
-    try (TestCluster cluster = oldCluster(LATEST, List.of());
+    try (TestCluster cluster = oldCluster(PREVIOUS, List.of());
         SteadyLoad load = new SteadyLoad(cluster.local().spec().endpoints(), DEADLINE)) {
 
       install(current);
@@ -180,14 +183,14 @@ class UpgradeIT {
   void checkpointsPassBothWays() throws Exception {
     Launcher current = TestCluster.launcher();
     List<String> settings = List.of("raft.keep-log-entries=1");
-    try (TestCluster cluster = oldCluster(LATEST, settings)) {
+    try (TestCluster cluster = oldCluster(PREVIOUS, settings)) {
       // The only other node that runs must be the source.
       String digest = leaveBehind(cluster, "n1", "n2");
       stop(cluster, "n3");
       install(current);
       assertReturnsThroughACheckpoint(cluster, "n1", digest);
 
-      install(LATEST.launcher());
+      install(PREVIOUS.launcher());
       digest = leaveBehind(cluster, "n3", "n1");
       stop(cluster, "n2");
       assertReturnsThroughACheckpoint(cluster, "n3", digest);
@@ -312,6 +315,6 @@ class UpgradeIT {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--endpoint=" + cluster.local().spec().address("n1"));
     all.add("--deadline=" + DEADLINE.toSeconds());
-    return Programs.output(LATEST.launcher().command(all));
+    return Programs.output(PREVIOUS.launcher().command(all));
   }
 }

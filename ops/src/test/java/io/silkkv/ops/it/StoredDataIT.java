@@ -74,7 +74,7 @@ class StoredDataIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"FOURTH, false", "FIFTH, true", "SIXTH, true", "SEVENTH, true", "EIGHTH, true"})
+  @CsvSource({"FOURTH, false", "FIFTH, true", "SIXTH, true", "SEVENTH, true"})
   void aClusterKilledWhileItPreparedASplitFinishesItAndItsBackupRestores(
       Release release, boolean hasRecordings) throws Exception {
     release.unpackCluster(dir);
@@ -91,6 +91,12 @@ class StoredDataIT {
       }
       assertVersionsGoOn(cluster);
     }
+  }
+
+  @Test
+  @Tag("soak")
+  void aClusterOfTheEighthReleaseFinishesItsSplitAndItsBackupRestores() throws Exception {
+    aClusterKilledWhileItPreparedASplitFinishesItAndItsBackupRestores(Release.EIGHTH, true);
   }
 
   @ParameterizedTest

@@ -26,7 +26,7 @@ class NodeWriteLoadTest {
   }
 
   @Test
-  void aPeakOutlastsAnEmptySecondAndEndsInAValley() {
+  void aPeakOutlastsAnEmptySecondAndEndsInAnIdlePeriod() {
     assertThat(after(30, 20 * MIB)).isTrue();
     assertThat(after(1, 0)).isTrue();
     assertThat(after(3, MIB)).isFalse();

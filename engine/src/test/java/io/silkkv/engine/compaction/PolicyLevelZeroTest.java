@@ -401,7 +401,7 @@ class PolicyLevelZeroTest {
 
   @ParameterizedTest
   @CsvSource({"PEAK, DEEP", "IDLE_PERIOD, L0"})
-  void runsThatTheNextPeakWouldMergeWaitForNoDeepThreadInAValley(
+  void runsThatTheNextPeakWouldMergeWaitForNoDeepThreadInAnIdlePeriod(
       CompactionContext.Load load, JobPool pool) {
     tree.table(6, "a", "z", 500L << 20);
     for (int i = 0; i < 8; i++) {

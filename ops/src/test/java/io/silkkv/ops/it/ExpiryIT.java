@@ -179,11 +179,11 @@ class ExpiryIT {
       }
       silkkv("kv", "scan", "--count", cluster).ends(0, "3");
       assertThat(client.async().count(ScanOptions.all().reversed().limit(2)).join()).isEqualTo(2);
-      putsKeepALifetime(client);
+      putsKeepATtl(client);
     }
   }
 
-  private static void putsKeepALifetime(KvClient client) {
+  private static void putsKeepATtl(KvClient client) {
     byte[] last = {-1, 1};
     Duration before = left(client, "n");
     client.write(KvBatch.create().putKeepingTtl("n", "written"));

@@ -67,6 +67,7 @@ class FollowFaultsIT {
 
   @Test
   @Needs(Tool.S3_SERVER)
+  @Tag("soak")
   void everyEncryptedPointInS3HasTheBankThroughKills() throws Exception {
     BackupKey key = BackupKey.create(dir.resolve("key"));
     String keyFile = "--encryption-key-file=" + dir.resolve("key");

@@ -19,7 +19,7 @@ final class SdkApplication {
       applied true, then false
       across shards true, with its version true
       counted 3
-      touched true, with a lifetime true
+      touched true, with a TTL true
       copy b
       keys 3
       missed [feed/0, feed/2, feed/3]
@@ -44,7 +44,7 @@ final class SdkApplication {
       client.put("sdk/b", "b", Duration.ofHours(1));
       boolean touched = client.touch("sdk/a", Duration.ofHours(1));
       boolean mortal = client.get("sdk/a").orElseThrow().timeLeft().isPresent();
-      System.out.println("touched " + touched + ", with a lifetime " + mortal);
+      System.out.println("touched " + touched + ", with a TTL " + mortal);
       KvClient anywhere = client.reading(ReadMode.ANY_REPLICA);
       System.out.println("copy " + anywhere.get("sdk/b").orElseThrow().valueText());
       System.out.println("keys " + client.count(ScanOptions.prefix("sdk/")));

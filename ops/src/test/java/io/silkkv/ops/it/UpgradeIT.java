@@ -109,6 +109,7 @@ class UpgradeIT {
   }
 
   @Test
+  @Tag("soak")
   void nodesThatMeetTooOldAReleaseSaySoAndHarmNothing() throws Exception {
     Launcher old = Release.SIXTH.launcher();
     Launcher current = TestCluster.launcher();

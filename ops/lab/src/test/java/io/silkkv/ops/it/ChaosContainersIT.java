@@ -10,40 +10,32 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The quick profile of the chaos suite in containers: partitions, disks, processors. */
+/** Chaos in containers: crashes, partitions, disks, processors and memory. */
 @Tag("system")
 @Needs({Tool.CONTAINERS, Tool.LOOP_DEVICES})
 class ChaosContainersIT {
   private static final int SECONDS_EACH = 12;
-  private static final List<String> NEMESES =
-      List.of(
-          "kill",
-          "kill-all",
-          "stop",
-          "pause",
-          "partition-majority",
-          "partition-minority",
-          "partition-one-way",
-          "partition-bridge",
-          "isolate",
-          "slow-disk",
-          "full-disk",
-          "dead-disk",
-          "slow-cpu",
-          "little-memory",
-          "rolling-restart");
-
   private final long seed = Seeded.ofThisRun();
 
   @Test
-  void containersKeepEveryPromiseWhateverHappensToThem(@TempDir Path dir) throws Exception {
+  void containersKeepEveryPromiseThroughOneFaultOfEachKind(@TempDir Path dir) throws Exception {
+    run(dir, "kill-all", "pause", "partition-majority", "full-disk");
+  }
+
+  @Test
+  @Tag("soak")
+  void containersKeepEveryPromiseThroughTheOtherFaults(@TempDir Path dir) throws Exception {
+    run(dir, "kill", "stop", "partition-minority", "partition-one-way", "partition-bridge", "isolate", "slow-disk", "dead-disk", "slow-cpu", "little-memory", "rolling-restart");
+  }
+
+  private void run(Path dir, String... nemeses) throws Exception {
     String image = Image.build();
     try (DockerCluster cluster =
         new DockerCluster(
             dir.resolve("cluster"),
             new DockerCluster.Options(image, 3, 4, ChaosIT.SETTINGS),
             System::nanoTime)) {
-      ChaosIT.run(cluster, NEMESES, SECONDS_EACH, seed);
+      ChaosIT.run(cluster, List.of(nemeses), SECONDS_EACH, seed);
     }
   }
 }

@@ -66,7 +66,7 @@ class ShopTest {
 
   /** Half of all new ids lie in another shard than the old one. */
   @Test
-  void aSessionKeepsItsContentsAndLifetimeUnderANewId() throws Exception {
+  void aSessionKeepsItsContentsAndTtlUnderANewId() throws Exception {
     assertThat(sessions).isInstanceOf(RedisSessionRepository.class);
     for (int i = 0; i < 20; i++) {
       Browser user = new Browser();

@@ -44,7 +44,7 @@ class FeedChecksTest {
   }
 
   @Test
-  void aLeaseMayEndAsSoonAsItsLifetimeAfterTheCall() {
+  void aLeaseMayEndAsSoonAsItsTtlAfterTheCall() {
     lease.read(SECOND, 2 * SECOND, false);
 
     assertThat(findings).isEmpty();

@@ -58,7 +58,7 @@ enum Bug {
   CUT_WITHOUT_HOLD("flushes", ChaosPlan.Order.RANDOM, 0, "backups"),
 
   /** Keys live only half as long as they were told. */
-  LIFETIMES_HALVED("transfers", ChaosPlan.Order.RANDOM, 0, "expiry"),
+  TTLS_HALVED("transfers", ChaosPlan.Order.RANDOM, 0, "expiry"),
 
   /** One change in a hundred reaches no watcher. */
   CHANGES_DROPPED("splits", ChaosPlan.Order.RANDOM, 0, "watches"),

@@ -98,7 +98,7 @@ public final class SabotageAgent {
         change(
             instrumentation, "io.silkkv.node.serve.backup.BackupCut", named("pin"), LatePin.class);
       }
-      case LIFETIMES_HALVED ->
+      case TTLS_HALVED ->
           change(
               instrumentation,
               "io.silkkv.raftsm.apply.UpdateResolver",
@@ -150,7 +150,7 @@ public final class SabotageAgent {
     }
   }
 
-  /** Half of each lifetime is over at once. */
+  /** Half of each TTL is over at once. */
   public static final class HalfALife {
     private HalfALife() {}
 

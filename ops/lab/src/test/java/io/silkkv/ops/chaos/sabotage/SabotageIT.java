@@ -77,8 +77,8 @@ class SabotageIT {
   }
 
   @Test
-  void lifetimesHalved() throws Exception {
-    assertFound(Bug.LIFETIMES_HALVED);
+  void ttlsHalved() throws Exception {
+    assertFound(Bug.TTLS_HALVED);
   }
 
   @Test
@@ -133,7 +133,7 @@ class SabotageIT {
               new Strikes.Pace(bug.shortestHold(), LONGEST_HOLD, QUIET, Integer.MAX_VALUE),
               LOAD,
               seed,
-              bug == Bug.LIFETIMES_HALVED || bug == Bug.CHANGES_DROPPED
+              bug == Bug.TTLS_HALVED || bug == Bug.CHANGES_DROPPED
                   ? ChaosPlan.Goal.FIRST_FEED_FINDING
                   : ChaosPlan.Goal.FIRST_FINDING);
       ChaosResult result =

@@ -109,6 +109,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void flushedAhead() throws Exception {
     assertThat(
             search(ClusterSimulation.class, SabotageAgent.class, Bug.FLUSHED_AHEAD.name(), "KILL"))
@@ -141,14 +142,15 @@ class SimulationSabotageIT {
 
   @Test
   @Tag("soak")
-  void lifetimesHalved() throws Exception {
+  void ttlsHalved() throws Exception {
     assertThat(
             search(
-                ClusterSimulation.class, SabotageAgent.class, Bug.LIFETIMES_HALVED.name(), "KILL"))
+                ClusterSimulation.class, SabotageAgent.class, Bug.TTLS_HALVED.name(), "KILL"))
         .containsPattern("early expiry");
   }
 
   @Test
+  @Tag("soak")
   void changesDropped() throws Exception {
     assertThat(
             search(
@@ -181,6 +183,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void sharedLocksIgnored() throws Exception {
     assertThat(
             search(
@@ -265,7 +268,8 @@ class SimulationSabotageIT {
   }
 
   @Test
-  void secondLookBlind() throws Exception {
+  @Tag("soak")
+  void secondReadBlind() throws Exception {
     assertThat(search(RangeSimulation.class, RangeAgent.class, "second-look-blind", "KILL"))
         .containsPattern(NO_SERIAL_ORDER);
   }

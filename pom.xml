@@ -32,64 +32,63 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <config.dir>${maven.multiModuleProjectDirectory}/.config</config.dir>
 
     <!-- Runtime -->
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <bolt.version>1.6.4</bolt.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <bolt.version>1.6.7</bolt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-csv.version>1.14.1</commons-csv.version>
-    <commons-io.version>2.20.0</commons-io.version>
-    <datasketches.version>6.2.0</datasketches.version>
-    <error-prone.version>2.42.0</error-prone.version>
-    <grpc.version>1.85.1</grpc.version>
-    <gson.version>2.14.0</gson.version>
-    <guava.version>33.7.2-jre</guava.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <datasketches.version>9.1.0</datasketches.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <grpc.version>1.86.0</grpc.version>
+    <gson.version>2.15.0</gson.version>
+    <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jetcd.version>0.8.6</jetcd.version>
-    <jline.version>4.5.0</jline.version>
-    <jna.version>5.18.1</jna.version>
-    <jraft.version>1.3.14</jraft.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <jline.version>4.7.1</jline.version>
+    <jraft.version>1.3.15.bugfix</jraft.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <luajava.version>4.0.2</luajava.version>
-    <lz4.version>1.14.0</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
     <metrics-core.version>4.0.2</metrics-core.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>10.10.1.1</rocksdb.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <ratis.version>3.3.1</ratis.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-integration.version>7.2.0</spring-integration.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
     <tink.version>1.24.0</tink.version>
     <uplot.version>1.6.30</uplot.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
 
     <!-- Tests -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <byte-buddy.version>1.18.3</byte-buddy.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <commonmark.version>0.33.0</commonmark.version>
     <jmh.version>1.37</jmh.version>
     <!-- Release 3 transforms every loaded class again, which takes minutes beside a running node. -->
     <lincheck.version>2.26</lincheck.version>
-    <junit.version>5.14.4</junit.version>
-    <kubernetes-model.version>24.0.0</kubernetes-model.version>
+    <junit.version>6.1.3</junit.version>
+    <kubernetes-model.version>27.0.1</kubernetes-model.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <!-- Checks -->
-    <checkstyle.version>12.3.1</checkstyle.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
     <!-- javac's view of the main and the test sources; see the profiles. "-g" changes nothing, but an argument is needed. -->
     <errorprone.main>-g</errorprone.main>
@@ -103,10 +102,8 @@
     <!-- A warning of javac ends the build, but not with "quick" or on a newer JDK, which warns of more. -->
     <compiler.warnings>-Werror</compiler.warnings>
 
-    <!-- The java binary that runs the tests; empty is the one that runs Maven. -->
-    <test.jvm/>
-    <!-- Options that newer test JVMs need; see the profiles. -->
-    <test.jvm.args/>
+    <!-- Without these, the JVM warns of native calls, and of the libraries that use Unsafe. -->
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
     <!-- Tests end before the optimizing compiler has paid for its CPU; so does Maven, in .mvn/jvm.config. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
     <!-- The seed of all random tests, here and in CI. The profile "soak" takes a new one each time. -->
@@ -245,7 +242,7 @@
         <scope>import</scope>
       </dependency>
 
-      <!-- Finds hot keys. From version 7 on, each release runs on only some JDKs. -->
+      <!-- Finds hot keys. -->
       <dependency>
         <groupId>org.apache.datasketches</groupId>
         <artifactId>datasketches-java</artifactId>
@@ -286,12 +283,6 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
-      </dependency>
-      <!-- What Linux can do and Java does not reach: flushes and compactions give way to requests; direct reads of sectors. -->
-      <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
       </dependency>
       <!-- @GuardedBy and @CheckReturnValue; annotations only. -->
       <dependency>
@@ -530,7 +521,7 @@
       <dependency>
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
-        <version>1.19.0</version>
+        <version>1.23.0</version>
       </dependency>
       <!-- gRPC and protobuf's JSON support. -->
       <dependency>
@@ -568,7 +559,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <!-- Kubernetes' own schema as classes that refuse what it does not know: checks the manifests. -->
@@ -655,7 +646,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -670,7 +661,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-invoker-plugin</artifactId>
-          <version>3.10.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -697,8 +688,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <!-- The last for Maven 3.8. -->
-          <version>1.8.0</version>
+          <version>1.10.2</version>
           <configuration>
             <outputDirectory>${project.build.directory}</outputDirectory>
             <flattenedPomFilename>release.pom</flattenedPomFilename>
@@ -722,12 +712,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.7.1</version>
+          <version>2.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -737,17 +727,17 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.2</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <protoc>${protobuf.version}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
                 <version>${grpc.version}</version>
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
           </configuration>
         </plugin>
         <plugin>
@@ -757,7 +747,8 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial</arg>
+              <!-- What protoc generates falls through cases. Error Prone checks that in our own code. -->
+              <arg>-Xlint:all,-processing,-serial,-fallthrough</arg>
               <arg>${compiler.warnings}</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
@@ -797,9 +788,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
-            <jvm>${test.jvm}</jvm>
             <argLine>-ea ${test.jit} -Dsilkkv.seed=${silkkv.seed} -Dsilkkv.rounds=${test.rounds} ${test.jvm.args} ${test.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
@@ -816,9 +806,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
-            <jvm>${test.jvm}</jvm>
             <argLine>-ea ${test.jit} -Dsilkkv.seed=${silkkv.seed} -Dsilkkv.rounds=${test.rounds} ${test.jvm.args} ${test.args}</argLine>
             <forkCount>${it.forks}</forkCount>
             <!-- The longest classes, UpgradeIT and ManualIT, begin early, so that no fork ends alone. -->
@@ -854,7 +843,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -910,7 +899,7 @@
         <plugin>
           <groupId>de.thetaphi</groupId>
           <artifactId>forbiddenapis</artifactId>
-          <version>3.10</version>
+          <version>3.11</version>
           <configuration>
             <bundledSignatures>
               <bundledSignature>jdk-unsafe</bundledSignature>
@@ -939,7 +928,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
           <executions>
             <execution>
               <id>enforce</id>
@@ -950,10 +939,10 @@
               <configuration>
                 <rules>
                   <requireJavaVersion>
-                    <version>[17,)</version>
+                    <version>[25,)</version>
                   </requireJavaVersion>
                   <requireMavenVersion>
-                    <version>[3.8.7,)</version>
+                    <version>[3.10,)</version>
                   </requireMavenVersion>
                   <dependencyConvergence/>
                   <banDuplicatePomDependencyVersions/>
@@ -1076,31 +1065,13 @@
         <compiler.warnings>-g</compiler.warnings>
       </properties>
     </profile>
-    <!--
-      Maven itself runs on 24 or newer: native libraries and Unsafe need a word, and this
-      google-java-format, the last for Java 17, refuses to run.
-    -->
     <profile>
-      <id>jdk24</id>
+      <id>newer-jdk</id>
       <activation>
-        <jdk>[24,)</jdk>
+        <jdk>[26,)</jdk>
       </activation>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
         <compiler.warnings>-g</compiler.warnings>
-        <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
-      </properties>
-    </profile>
-    <!-- -Dtest.jvm=<java binary>: compiled by this JDK, tested on that one, which may be older or newer. -->
-    <profile>
-      <id>test-jvm</id>
-      <activation>
-        <property>
-          <name>test.jvm</name>
-        </property>
-      </activation>
-      <properties>
-        <test.jvm.args>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
       </properties>
     </profile>
   </profiles>

@@ -13,24 +13,16 @@ install_tools() {
     apt-get update -q
     DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${packages[@]}"
   fi
-  # Not among the packages: some builds of Node.js bring npm, and conflict with Debian's.
-  if ! type -P npm >/dev/null; then
-    apt-get update -q
-    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends nodejs npm
-  fi
   PATH="$PATH:$tools/conda/bin"
   if ! type -P "${programs[@]}" >/dev/null; then
     # A Kubernetes that works with the containerd of Debian 12.
     micromamba create -y -q -p "$tools/conda" -c conda-forge actionlint kustomize grpcurl seaweedfs coredns \
       kubernetes-helm kubernetes-{client,node,server}=1.31
   fi
-  [[ -n "$(java_25)" ]] || micromamba create -y -q -p "$tools/jdk-25" -c conda-forge openjdk=25
-}
-
-# Prints nothing if there is none.
-java_25() {
-  grep -ls '^JAVA_VERSION="25' /usr/lib/jvm/*/release "$tools/jdk-25/lib/jvm/release" \
-    | sed -n '1s|release$|bin/java|p' || true
+  if ! node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null; then
+    [[ -d "$tools/nodejs" ]] || micromamba create -y -q -p "$tools/nodejs" -c conda-forge nodejs=26
+    PATH="$tools/nodejs/bin:$PATH"
+  fi
 }
 
 # Prints a PATH with every program of the present one, but for those that install_tools brings.

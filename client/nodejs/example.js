@@ -3,7 +3,7 @@ import { Batch, SilkKv, bytes } from './silkkv.js';
 
 const endpoints = (process.argv[2] ?? '127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420').split(',');
 
-const kv = new SilkKv(endpoints);
+using kv = new SilkKv(endpoints);
 const watch = kv.watch({ key: bytes('account/bob') });
 await watch.next(); // It is open now.
 
@@ -20,4 +20,3 @@ for await (const { changes } of watch) {
   changes.forEach(({ kind, key, value }) => console.log(`${kind} ${key} ${value}`));
   if (changes.length > 0) break;
 }
-kv.close();

@@ -240,6 +240,10 @@ export class SilkKv {
     this.#nodes.forEach(({ kv, watch }) => [kv, watch].forEach((stub) => stub.close()));
   }
 
+  [Symbol.dispose]() {
+    this.close();
+  }
+
   // A shard answers a repeated sequence with its first outcome. Acknowledging takes a session for each
   // shard. Without it, a shard keeps the last 1,024 outcomes, so have fewer writes in flight.
   #write(method, request) {

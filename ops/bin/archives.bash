@@ -13,9 +13,8 @@ archive_home() {
 }
 
 # Loading and verifying some 8,000 classes is a third to a half of a node's start, and most of the wait
-# at its first planned event. An archive of them spares that; since Java 25 they are also linked.
-# Large nodes, whose pointers are not compressed, have their
-# own, and so have short commands.
+# at its first planned event. An archive of them, loaded and linked, spares that. Large nodes, whose
+# pointers are not compressed, have their own, and so have short commands.
 #
 # A name changes with all that the JVM checks, so a new JDK or a move leads to a new archive. It also has
 # the build id, because Java 25 before 25.0.4 does not compare an archive with the jars (JDK-8377932).
@@ -39,6 +38,7 @@ find_node_archives() {
 
 # The JVM refuses an archive beside most of these, as when it is to write one.
 readonly SHARING='-Xshare|-XX:[-+]?([A-Za-z]*(SharedSpaces|SharedArchive|ClassList|ArchiveClasses|DynamicDump)|AOT)'
+readonly QUIET_SHARING='-Xlog:cds*=off,aot*=off:stderr'
 
 # The JVM checks the sums, because a damaged archive would crash it.
 use_node_archive() { # HEAP-MIB
@@ -49,21 +49,17 @@ use_node_archive() { # HEAP-MIB
     file="$large_archive"
   fi
   [[ -r "$file" ]] || return 0
-  if ((java_major >= 25)); then
-    sharing=(-XX:+VerifySharedSpaces "-XX:AOTCache=$file" "-Xlog:cds*=off,aot*=off:stderr")
-  else
-    sharing=(-XX:+VerifySharedSpaces "-XX:SharedArchiveFile=$file" "-Xlog:cds*=off:stderr")
-  fi
+  sharing=(-XX:+VerifySharedSpaces "-XX:AOTCache=$file" "$QUIET_SHARING")
 }
 
 # Each search for a service opens all jars, so kv gets only those that it needs. Other commands get these
 # first, because the class path must begin with that of the archive.
-choose_jars() { # COMMAND DIRECTORY
+choose_jars() { # COMMAND
   local jar needed=() others=()
   for jar in "${jars[@]}"; do
     case "$jar" in
-      # Java 25 archives no classes as old as these, and loads them faster from here. Java 17 would crash.
-      picocli-*) if ((java_major == 25)); then flags+=("-Xbootclasspath/a:$2/$jar"); else needed+=("$jar"); fi ;;
+      # Java 25 archives no classes as old as these, and loads them faster from here.
+      picocli-*) if ((java_major == 25)); then flags+=("-Xbootclasspath/a:$lib/$jar"); else needed+=("$jar"); fi ;;
       silkkv-client-* | silkkv-router-* | silkkv-engine-* | silkkv-node-* | silkkv-ops-* | \
         grpc-api-* | grpc-core-* | grpc-netty-shaded-* | grpc-protobuf-* | grpc-stub-* | grpc-util-* | \
         guava-* | failureaccess-* | perfmark-* | protobuf-java-[0-9]* | proto-google-* | gson-* | commons-* | \
@@ -72,7 +68,7 @@ choose_jars() { # COMMAND DIRECTORY
     esac
   done
   jars=(${needed[@]+"${needed[@]}"} ${others[@]+"${others[@]}"})
-  use_jars_in "$2"
+  use_jars
 }
 
 # Sets kind to a name for the classes that a command will load; empty unless it is a short one of kv.
@@ -95,25 +91,19 @@ has_learnt() { # ARCHIVE KIND
 # because it fits one JDK only. So the first kv of each kind lists its classes, and has them added.
 use_client_archive() { # COMMAND ARGUMENT...
   name_archives "$dist"
-  # Java 17 archives no class whose URL has an escape, as for a space. It gets a copy of the jars.
-  local plain="${client_archive//[^A-Za-z0-9._\/-]/_}" copy=false own="$client_archive" from="$lib" kind list
-  [[ "$plain" == "$client_archive" ]] || ((java_major >= 25)) || copy=true
-  [[ "$copy" == false && -w "$dist" ]] || own="$(cache_of "$client_archive")"
+  local own="$client_archive" kind list
+  [[ -w "$dist" ]] || own="$(cache_of "$client_archive")"
   # That of a read-only installation serves until the user has one.
-  [[ "$copy" == false && -r "$client_archive" && ! -e "$own" ]] || client_archive="$own"
-  [[ -z "$client_archive" || ! -d "$client_archive.lib" ]] || from="$client_archive.lib"
-  choose_jars "$1" "$from"
+  [[ -r "$client_archive" && ! -e "$own" ]] || client_archive="$own"
+  choose_jars "$1"
   ! user_gives "$SHARING" || return 0
-  if [[ -s "$client_archive" ]]; then
-    sharing=("-XX:SharedArchiveFile=$client_archive" "-Xlog:cds*=off:stderr")
-    ((java_major < 25)) || sharing+=("-Xlog:aot*=off:stderr")
-  fi
+  [[ ! -s "$client_archive" ]] || sharing=("-XX:SharedArchiveFile=$client_archive" "$QUIET_SHARING")
   find_kind "$@"
   list="${own%/*}/client.$$.classes"
   if [[ -n "$kind" && -n "$own" && -z "$child" ]] && ! has_learnt "$client_archive" "$kind" &&
     { mkdir -p "${list%/*}" && touch "$list"; } 2>/dev/null; then
     sharing+=("-XX:DumpLoadedClassList=$list")
-    afterwards add_to_client_archive "$own" "$kind" "$list" "$copy"
+    afterwards add_to_client_archive "$own" "$kind" "$list"
   fi
 }
 
@@ -149,11 +139,11 @@ make_archive() { # OPTION...
 }
 
 # Only a command that got a reply has loaded what the next ones need.
-add_to_client_archive() { # ARCHIVE KIND CLASS-LIST COPY-JARS
+add_to_client_archive() { # ARCHIVE KIND CLASS-LIST
   local tries=60
   if grep -q 'MessageDeframer.SingleMessageProducer' "$3"; then
     while ((tries--)) && is_locked "${1%/*}/client.lock"; do sleep 1; done
-    has_learnt "$1" "$2" || make_archive "--classes=$2=$3" "--into=$1" "--copy-jars=$4"
+    has_learnt "$1" "$2" || make_archive "--classes=$2=$3" "--into=$1"
   fi
   rm -f "$3"
 }

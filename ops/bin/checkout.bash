@@ -57,7 +57,7 @@ build_obstacle() {
   elif [[ "$running" == *"-Dmaven.multiModuleProjectDirectory=$root "* ]]; then
     echo "Maven is running in $root; wait for it"
   elif ! type -P mvn >/dev/null; then
-    echo "Maven is not on the PATH; install 3.8.7 or newer, e.g. 'apt-get install maven'"
+    echo "Maven is not on the PATH; install 3.10 or newer from https://maven.apache.org"
   elif ! mkdir -p "$dist" 2>/dev/null || [[ ! -w "$dist" || ! -w "${dist%/*}" ]]; then
     echo "$dist is not writable; run this once as its owner"
   fi

@@ -178,7 +178,7 @@ node_flags() {
   node_memory
   cpus="$(machine_cpus)"
   flags+=("-Xmx${heap}m" "-XX:MaxDirectMemorySize=${direct}m" -XX:+ExitOnOutOfMemoryError "$regions")
-  # Older JVMs miss the quotas of parent cgroups.
+  # The JVM must count as many CPUs as these flags were chosen for.
   flags+=("-XX:ActiveProcessorCount=$cpus" "${early_jit[@]}")
   # The largest value then takes 3 MiB instead of 4.
   ((heap >= 256)) || flags+=(-XX:G1HeapRegionSize=1m)
@@ -196,7 +196,7 @@ node_flags() {
     # The smallest heaps have no room to mark that late.
     use_g1 "${crowded[@]}" "-XX:$marking=$((heap < 256 ? 25 : 45))"
   elif ((heap >= 4096)) && suits_zgc "$cpus"; then
-    use_zgc -XX:ZCollectionIntervalMinor=1 -XX:ZCollectionIntervalMajor=60 -XX:-ZUncommit
+    use_collector ZGC -XX:ZCollectionIntervalMinor=1 -XX:ZCollectionIntervalMajor=60 -XX:-ZUncommit
   else
     [[ -z "$fixed" ]] || use_huge_pages
     use_g1 -XX:NewSize=64m "-XX:MaxNewSize=$((cpus * 128 < heap / 4 ? cpus * 128 : heap / 4))m" \
@@ -206,14 +206,9 @@ node_flags() {
 }
 
 # ZGC keeps pauses below a millisecond, but works beside the program: it needs CPUs to spare (on two,
-# it costs a quarter of the write rate and its tail is no shorter). Before 21 it was not generational.
+# it costs a quarter of the write rate and its tail is no shorter).
 suits_zgc() { # CPUS
-  ((java_major >= 21 && $1 >= 4)) && user_allows ZGC
-}
-
-use_zgc() {
-  ((java_major >= 24)) || set -- -XX:+ZGenerational "$@"
-  use_collector ZGC "$@"
+  (($1 >= 4)) && user_allows ZGC
 }
 
 # What survives once is mostly there to stay, and would be copied fifteen times before it counts as
@@ -240,7 +235,7 @@ use_heap() { # MIB
 # For heaps with little that lives long. A pause of G1 costs what survives, so fewer are better.
 low_pause() {
   if suits_zgc "$(machine_cpus)"; then
-    use_zgc
+    use_collector ZGC
   else
     use_g1 -XX:G1NewSizePercent=40
   fi
@@ -266,15 +261,7 @@ jvm_flags() { # COMMAND ARGUMENT...
   if [[ "$1" != node ]]; then
     flags+=(-Dlogback.configurationFile=silkkv-command-logback.xml)
   fi
-  if ((java_major >= 22)); then
-    flags+=(--enable-native-access=ALL-UNNAMED)
-  fi
-  if ((java_major >= 23)); then
-    flags+=(--sun-misc-unsafe-memory-access=allow)
-  fi
-  if ((java_major >= 25)); then
-    flags+=(-XX:+UseCompactObjectHeaders)
-  fi
+  flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders)
   if ((java_major >= 26)); then
     flags+=(--enable-final-field-mutation=ALL-UNNAMED)
   fi
@@ -286,8 +273,7 @@ jvm_flags() { # COMMAND ARGUMENT...
       [[ -z "$of_up" || -n "$child" ]] || flags+=("-Dsilkkv.pid-file=$of_up/node.pid")
       # An AOT cache would hold machine code for the CPU that made it, and the JVM does not check that.
       # With the JIT profiles of its trial, a node would stay about a tenth slower for good.
-      ((java_major < 25)) || flags+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
-        -XX:-AOTRecordTraining -XX:-AOTReplayTraining)
+      flags+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTRecordTraining -XX:-AOTReplayTraining)
       ;;
     resp)
       # A quarter of the heap is for requests and replies (RespServerBuilder.java).

@@ -4,7 +4,7 @@
 #   docker build -f ops/docker/Dockerfile .
 #                                 builds the distribution in a container: needs an engine only
 #
-# BASE_IMAGE needs bash, openssl and a Java runtime, 17 or newer; 25 has the shortest pauses.
+# BASE_IMAGE needs bash, openssl and a Java runtime, 25 or newer.
 ARG BASE_IMAGE=eclipse-temurin:25-jre
 ARG BUILD_IMAGE=maven:3-eclipse-temurin-25
 

@@ -8,9 +8,9 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <boot.version>4.2.0</boot.version>
+    <boot.version>4.2.1</boot.version>
     <boot.sessions>spring-boot-starter-session-data-redis</boot.sessions>
     <silkkv.launcher>${project.basedir}/../../../bin/silkkv</silkkv.launcher>
   </properties>
@@ -67,7 +67,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>-XX:TieredStopAtLevel=1</argLine>
           <failIfNoTests>true</failIfNoTests>

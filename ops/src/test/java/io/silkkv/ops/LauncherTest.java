@@ -149,7 +149,7 @@ class LauncherTest {
     }
     Path lib = dir.resolve("dist/lib");
     Files.writeString(lib.resolve("jars.txt"), "lib/silkkv-node-2.jar:lib/grpc-api-2.jar");
-    assertThat(classPath(fakeJdk("jdk17", "17").toString(), command).replace(lib + "/", ""))
+    assertThat(classPath(fakeJdk("jdk25", "25").toString(), command).replace(lib + "/", ""))
         .isEqualTo("silkkv-node-2.jar:grpc-api-2.jar:silkkv-ops-2.jar");
 
     Files.delete(lib.resolve("grpc-api-2.jar"));
@@ -203,7 +203,7 @@ class LauncherTest {
     String cache = Files.createDirectory(dir.resolve("cache")).toString();
     Result result = runWith(script, command, "TMPDIR", other, "XDG_CACHE_HOME", cache);
     assertThat(temporaryDirectory(result)).isEqualTo(cache + "/silkkv");
-    assertThat(result.out()).contains("-Djna.tmpdir=" + cache + "/silkkv");
+    
     assertThat(result.err()).isEmpty();
   }
 
@@ -304,7 +304,7 @@ class LauncherTest {
             script,
             Map.of(
                 "SILKKV_JAVA_HOME",
-                fakeJdk("jdk17", "17.0.9").toString(),
+                fakeJdk("jdk25", "25.0.3").toString(),
                 "SILKKV_JAVA_OPTS",
                 "-Xmx1g -Dx=y"),
             "status",
@@ -312,9 +312,9 @@ class LauncherTest {
     assertThat(result.err()).isEmpty();
     assertThat(result.exitCode()).isZero();
     List<String> lines = result.out().lines().toList();
-    assertThat(lines).startsWith("jdk=jdk17").endsWith("io.silkkv.ops.OpsMain", "status", "--json");
+    assertThat(lines).startsWith("jdk=jdk25").endsWith("io.silkkv.ops.OpsMain", "status", "--json");
     assertThat(lines).containsSubsequence("-XX:TieredStopAtLevel=1", "-Xmx1g", "-Dx=y", "-cp");
-    assertThat(lines).noneMatch(line -> line.contains("sun-misc-unsafe"));
+    assertThat(lines).noneMatch(line -> line.contains("final-field-mutation"));
   }
 
   @Test
@@ -322,7 +322,7 @@ class LauncherTest {
     Files.createDirectories(dir.resolve(".jdks"));
     Path newest = fakeJdk("jdk99", "99.0.1");
     Files.createSymbolicLink(dir.resolve(".jdks/newest"), newest);
-    Path older = fakeJdk("jdk17", "17.0.9");
+    Path older = fakeJdk("jdk25", "25.0.3");
     Result result =
         run(script, Map.of("JAVA_HOME", older.toString()), "node", "--config", "my file.yaml");
     assertThat(result.out().lines())
@@ -340,23 +340,18 @@ class LauncherTest {
 
   @Test
   void aNodeStartsFromTheArchiveOfItsJavaWhenThereIsOne() throws Exception {
-    Map<String, String> java17 =
-        Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString(), "_SILKKV_CHILD", "1");
     Map<String, String> java25 =
         Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString(), "_SILKKV_CHILD", "1");
-    Path archive17 = archives("17").get(0);
-    Path archive25 = archives("25").get(0);
-    assertThat(run(script, java17, "node").out()).doesNotContain("classes-17", "-Xlog:cds");
+    Map<String, String> java26 =
+        Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk26", "26").toString(), "_SILKKV_CHILD", "1");
+    Path archive = archives("25").getFirst();
+    assertThat(run(script, java25, "node").out()).doesNotContain("classes-", "-Xlog:cds");
 
-    Files.createFile(archive17);
-    assertThat(run(script, java17, "node").out().lines())
-        .contains("-XX:SharedArchiveFile=" + archive17, "-Xlog:cds*=off:stderr");
-    assertThat(run(script, java17, "status").out()).doesNotContain("classes-17");
-    assertThat(run(script, java25, "node").out()).doesNotContain("classes-");
-
-    Files.createFile(archive25);
+    Files.createFile(archive);
     assertThat(run(script, java25, "node").out().lines())
-        .contains("-XX:AOTCache=" + archive25, "-Xlog:cds*=off,aot*=off:stderr");
+        .contains("-XX:AOTCache=" + archive, "-Xlog:cds*=off,aot*=off:stderr");
+    assertThat(run(script, java25, "status").out()).doesNotContain("classes-");
+    assertThat(run(script, java26, "node").out()).doesNotContain("classes-");
   }
 
   @Test
@@ -425,13 +420,9 @@ class LauncherTest {
 
   @Test
   void theNodeThatMakesAnArchiveUsesNone() throws Exception {
-    String jdk = fakeJdk("jdk17", "17").toString();
-    Files.createFile(archives("17").get(0));
-    String making = "-XX:ArchiveClassesAtExit=/tmp/new";
-    assertThat(
-            run(script, Map.of("SILKKV_JAVA_HOME", jdk, "SILKKV_JAVA_OPTS", making), "node").out())
-        .contains(making)
-        .doesNotContain("-XX:SharedArchiveFile");
+    String jdk = fakeJdk("jdk25", "25").toString();
+    Files.createFile(archives("25").get(0));
+    String making = "-XX:AOTCacheOutput=/tmp/new"; assertThat( run(script, Map.of("SILKKV_JAVA_HOME", jdk, "SILKKV_JAVA_OPTS", making), "node").out()) .contains(making) .doesNotContain("-XX:AOTCache=");
   }
 
   @Test
@@ -497,7 +488,7 @@ class LauncherTest {
 
   @Test
   void withoutArgumentsJavaGetsNone() throws Exception {
-    Result result = run(script, Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString()));
+    Result result = run(script, Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString()));
     assertThat(result.out()).endsWith("io.silkkv.ops.OpsMain\n");
   }
 
@@ -608,13 +599,13 @@ class LauncherTest {
     for (String jar : List.of("b.jar", "a.jar", "C.jar")) {
       Files.createFile(lib.resolve(jar));
     }
-    assertThat(classPath(fakeJdk("jdk17", "17").toString(), "node"))
+    assertThat(classPath(fakeJdk("jdk25", "25").toString(), "node"))
         .startsWith(lib + "/C.jar:" + lib + "/a.jar:" + lib + "/b.jar");
   }
 
   @Test
   void aNodeFitsIntoTheMemoryThatItHas() throws Exception {
-    String jdk = fakeJdk("jdk17", "17").toString();
+    String jdk = fakeJdk("jdk25", "25").toString();
     assertThat(nodeMemory(jdk, "4096")).containsExactly(1728, 1194);
     assertThat(nodeMemory(jdk, "1088")).containsExactly(256, 640);
     assertThat(nodeMemory(jdk, "892")).containsExactly(200, 500);
@@ -637,7 +628,7 @@ class LauncherTest {
 
   @Test
   void onlyTheProcessesOfAPeerSeeItsLibraries() throws Exception {
-    String jdk = fakeJdk("jdk17", "17").toString();
+    String jdk = fakeJdk("jdk25", "25").toString();
     assertThat(classPath(jdk, "bench", "cluster", "--systems=etcd,rheakv")).doesNotContain("peers");
     assertThat(classPath(jdk, "bench-worker", "silkkv")).doesNotContain("peers");
     assertThat(classPath(jdk, "bench-worker", "etcd")).endsWith("/lib/../peers/etcd/*");
@@ -656,12 +647,13 @@ class LauncherTest {
     return lines.get(lines.indexOf("-cp") + 1);
   }
 
-  @Test
-  void aJdkThatIsTooOldIsRefusedWithARemedy() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"1.8.0_292, 8", "21.0.9, 21"})
+  void aJdkThatIsTooOldIsRefusedWithARemedy(String version, int major) throws Exception {
     Result result =
-        run(script, Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk8", "1.8.0_292").toString()), "status");
+        run(script, Map.of("SILKKV_JAVA_HOME", fakeJdk("old", version).toString()), "status");
     assertThat(result.exitCode()).isEqualTo(2);
-    assertThat(result.err()).contains("is Java 8, but 17 or newer is needed");
+    assertThat(result.err()).contains("is Java " + major + ", but 25 or newer is needed");
   }
 
   @Test
@@ -676,14 +668,14 @@ class LauncherTest {
     Path link = dir.resolve("link");
     Files.createSymbolicLink(link, script);
     Result result =
-        run(link, Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString()), "status");
+        run(link, Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString()), "status");
     assertThat(result.exitCode()).isZero();
     assertThat(result.out()).contains("dist/lib/silkkv-ops-1.jar");
   }
 
   @Test
   void onlyTheWorkerOfTheEngineBenchmarkSeesRocksDb() throws Exception {
-    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString());
+    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
     assertThat(run(script, jdk, "bench-worker", "engine").out()).contains("peers/rocksdb/*");
     assertThat(run(script, jdk, "bench", "engine").out()).doesNotContain("peers/");
   }
@@ -698,9 +690,9 @@ class LauncherTest {
 
   @Test
   void shortCommandsUseTheArchiveOfTheseVeryJars() throws Exception {
-    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString());
+    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
     write("dist/lib/a.jar", "old");
-    Path archive = Files.writeString(archives("17").get(1), "classes");
+    Path archive = Files.writeString(archives("25").get(1), "classes");
     assertThat(run(script, jdk, "kv").out().lines()).contains("-XX:SharedArchiveFile=" + archive);
     assertThat(run(script, jdk, "up").out().lines()).contains("-XX:SharedArchiveFile=" + archive);
     write("dist/lib/a.jar", "upgraded");

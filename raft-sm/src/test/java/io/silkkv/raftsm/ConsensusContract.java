@@ -187,7 +187,7 @@ abstract class ConsensusContract {
   }
 
   private static MonitorInfo[] heldMonitors() {
-    long[] thread = {Thread.currentThread().getId()};
+    long[] thread = {Thread.currentThread().threadId()};
     return ManagementFactory.getThreadMXBean()
         .getThreadInfo(thread, true, false)[0]
         .getLockedMonitors();

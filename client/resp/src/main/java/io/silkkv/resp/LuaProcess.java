@@ -99,10 +99,8 @@ final class LuaProcess {
     List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", SHELL, "sh"));
     words.add(System.getProperty("java.home") + "/bin/java");
     words.addAll(JVM_FLAGS);
-    if (Runtime.version().feature() >= 22) {
-      words.add("--enable-native-access=ALL-UNNAMED");
-    }
-    words.addAll(List.of("-Djava.io.tmpdir=" + dir, "-Duser.home=" + dir, LuaMain.class.getName()));
+    words.add("--enable-native-access=ALL-UNNAMED");
+words.addAll(List.of("-Djava.io.tmpdir=" + dir, "-Duser.home=" + dir, LuaMain.class.getName()));
     var command = new ProcessBuilder(words).directory(dir.toFile());
     // The gateway's environment may hold a token. The JVM needs the locale to decode file names.
     Map<String, String> environment = command.environment();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node and its libraries, which this jar carries as jars. They get a class loader that sees the
  * JDK and nothing of the application, so neither side sees the other's gRPC, protobuf or logging.
- * Relocation could not do that: the native code of zstd, LZ4 and JNA names its classes.
+ * Relocation could not do that: the native code of zstd and LZ4 names its classes.
  */
 final class NodeClasses {
   private static final String GUEST = "io.silkkv.node.GuestNode";

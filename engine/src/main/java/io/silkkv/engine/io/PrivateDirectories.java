@@ -14,11 +14,8 @@ public final class PrivateDirectories {
   /** Creates a directory and its missing parents. Those that exist keep their mode. */
   @CanIgnoreReturnValue
   public static Path create(Path directory) throws IOException {
-    // Early updates of JDK 17 refuse a symbolic link to a directory.
-    return Files.isDirectory(directory)
-        ? directory
-        : Files.createDirectories(directory, mode(directory));
-  }
+    return Files.createDirectories(directory, mode(directory));
+}
 
   /** Creates a directory that must not exist, in one that must. */
   @CanIgnoreReturnValue

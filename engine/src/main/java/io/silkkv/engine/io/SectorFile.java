@@ -1,10 +1,10 @@
 package io.silkkv.engine.io;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.Arena;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Memory;
-import com.sun.jna.Native;
-import com.sun.jna.NativeLibrary;
-import com.sun.jna.Platform;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,13 +26,14 @@ import org.slf4j.LoggerFactory;
 final class SectorFile implements DirectReads {
   private static final Logger LOG = LoggerFactory.getLogger(SectorFile.class);
 
-  /** {@code O_DIRECT}, which differs between processors. */
-  private static final Map<String, Integer> DIRECT = Map.of("x86-64", 0x4000, "aarch64", 0x10000);
+  /** {@code O_DIRECT}, which differs between processors; 0 for those that we do not know. */
+  private static final int DIRECT =
+      Map.of("amd64", 0x4000, "aarch64", 0x10000).getOrDefault(System.getProperty("os.arch"), 0);
 
   /** {@code O_CLOEXEC}, with {@code O_RDONLY} being 0. */
   private static final int CLOSE_ON_EXEC = 0x80000;
 
-  private static final boolean AVAILABLE = register();
+  private static final boolean AVAILABLE = link();
 
   private final Path file;
   private final int descriptor;
@@ -47,13 +48,13 @@ final class SectorFile implements DirectReads {
     this.status = status;
   }
 
-  private static boolean register() {
-    if (!Platform.isLinux() || !Platform.is64Bit() || !DIRECT.containsKey(Platform.ARCH)) {
+  private static boolean link() {
+    if (!System.getProperty("os.name").equals("Linux") || DIRECT == 0) {
       return false;
     }
     try {
-      Native.register(Calls.class, NativeLibrary.getProcess());
-      return true;
+      // Fails harmlessly.
+      return Calls.CLOSE.call(-1) < 0;
     } catch (LinkageError e) {
       LOG.info("direct reads take whole blocks of the file system: {}", e.toString());
       return false;
@@ -67,24 +68,21 @@ final class SectorFile implements DirectReads {
    *     what is wrong
    */
   static @Nullable SectorFile open(Path file) {
-    Integer direct = DIRECT.get(Platform.ARCH);
-    if (!AVAILABLE || direct == null || file.getFileSystem() != FileSystems.getDefault()) {
+    if (!AVAILABLE || file.getFileSystem() != FileSystems.getDefault()) {
       return null;
     }
-    try {
-      int descriptor = Calls.open(file.toString(), CLOSE_ON_EXEC | direct);
-      SectorFile opened = null;
-      try {
-        Status status = Status.of(descriptor);
-        opened = status.unit() == 0 ? null : new SectorFile(file, descriptor, status);
-        return opened;
-      } finally {
-        if (opened == null) {
-          Calls.close(descriptor);
-        }
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment name = arena.allocateFrom(file.toString());
+      int descriptor = (int) Calls.OPEN.call(name, CLOSE_ON_EXEC | DIRECT);
+      if (descriptor < 0) {
+        return null;
       }
-    } catch (LastErrorException e) {
-      return null;
+      Status status = Status.of(descriptor, arena);
+      if (status.unit() == 0) {
+        Calls.CLOSE.call(descriptor);
+        return null;
+      }
+      return new SectorFile(file, descriptor, status);
     }
   }
 
@@ -116,11 +114,12 @@ final class SectorFile implements DirectReads {
   }
 
   private int read(ByteBuffer target, long offset) throws IOException {
-    try {
-      return (int) Calls.pread(descriptor, target, target.limit(), offset);
-    } catch (LastErrorException e) {
-      throw new IOException("reading " + file + " at " + offset + " failed: " + e.getMessage(), e);
+    MemorySegment memory = MemorySegment.ofBuffer(target);
+    long read = Calls.PREAD.call(descriptor, memory, memory.byteSize(), offset);
+    if (read < 0) {
+      throw LibcFunction.failure("reading " + file + " at " + offset, read);
     }
+    return (int) read;
   }
 
   @Override
@@ -136,7 +135,7 @@ final class SectorFile implements DirectReads {
 
   private void leave() {
     if (users.decrementAndGet() == 0) {
-      Calls.close(descriptor);
+      Calls.CLOSE.call(descriptor);
     }
   }
 
@@ -167,31 +166,26 @@ final class SectorFile implements DirectReads {
     /** {@code AT_EMPTY_PATH}: the descriptor itself is meant. */
     private static final int OF_DESCRIPTOR = 0x1000;
 
-    static Status of(int descriptor) {
-      try (Memory status = new Memory(BYTES)) {
-        Calls.statx(descriptor, "", OF_DESCRIPTOR, WANT_SIZE | WANT_UNITS, status);
-        int offsetUnit = status.getInt(OFFSET_UNIT);
-        boolean fits =
-            (status.getInt(KNOWN) & WANT_UNITS) != 0
-                && offsetUnit <= AlignedBuffers.ALIGNMENT
-                && status.getInt(MEMORY_UNIT) <= AlignedBuffers.ALIGNMENT;
-        return new Status(status.getLong(SIZE), fits ? offsetUnit : 0);
-      }
+    static Status of(int descriptor, Arena arena) {
+      // If the call fails, it stays zero, so nothing is known.
+      MemorySegment status = arena.allocate(BYTES, Long.BYTES);
+      Calls.STATX.call(descriptor, arena.allocateFrom(""), OF_DESCRIPTOR, WANT_SIZE | WANT_UNITS, status);
+      int offsetUnit = status.get(JAVA_INT, OFFSET_UNIT);
+      boolean fits =
+          (status.get(JAVA_INT, KNOWN) & WANT_UNITS) != 0
+              && offsetUnit <= AlignedBuffers.ALIGNMENT
+              && status.get(JAVA_INT, MEMORY_UNIT) <= AlignedBuffers.ALIGNMENT;
+      return new Status(status.get(JAVA_LONG, SIZE), fits ? offsetUnit : 0);
     }
   }
 
-  /** Functions of the C library. Each throws when it fails. */
+  /** Linked at their first use, because other systems lack some. */
   private static final class Calls {
+    static final LibcFunction OPEN = LibcFunction.of("open", JAVA_INT, ADDRESS, JAVA_INT);
+    static final LibcFunction STATX = LibcFunction.of("statx", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS);
+    static final LibcFunction PREAD = LibcFunction.of("pread", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_LONG);
+    static final LibcFunction CLOSE = LibcFunction.of("close", JAVA_INT, JAVA_INT);
+
     private Calls() {}
-
-    static native int open(String path, int flags) throws LastErrorException;
-
-    static native int statx(int directory, String path, int flags, int mask, Memory status)
-        throws LastErrorException;
-
-    static native long pread(int descriptor, ByteBuffer target, long count, long offset)
-        throws LastErrorException;
-
-    static native int close(int descriptor) throws LastErrorException;
   }
 }

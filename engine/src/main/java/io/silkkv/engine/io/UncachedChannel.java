@@ -1,7 +1,7 @@
 package io.silkkv.engine.io;
+import java.nio.file.OpenOption;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * file goes on so. Afterwards a failure is the disk's, and is not tried again. Thread-safe.
  */
 final class UncachedChannel implements DirectReads {
+  /** Looked up by name, because javac warns of its class whatever one suppresses. */
+  static final OpenOption DIRECT = extendedOption("DIRECT");
+
   /** Told why a file goes through the page cache. */
   @FunctionalInterface
   interface Refusal {
@@ -91,7 +94,7 @@ final class UncachedChannel implements DirectReads {
   private static @Nullable InterruptProofChannel openDirect(
       Path file, StandardOpenOption mode, Refusal refusal) throws IOException {
     try {
-      return InterruptProofChannel.open(file, mode, ExtendedOpenOption.DIRECT);
+      return InterruptProofChannel.open(file, mode, DIRECT);
     } catch (NoSuchFileException e) {
       throw e;
     } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
@@ -208,5 +211,13 @@ final class UncachedChannel implements DirectReads {
     refused = direct;
     channel = cached;
     return true;
+  }
+
+  private static OpenOption extendedOption(String name) {
+    try {
+      return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption").getField(name).get(null);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this JVM lacks the module jdk.unsupported", e);
+    }
   }
 }

@@ -3,7 +3,7 @@ package io.silkkv.engine.tools;
 import com.github.luben.zstd.util.Native;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.sun.jna.NativeLibrary;
+
 import io.silkkv.engine.sstable.Lz4;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads the engine's native libraries, so that a process fails at its start and not at its first
  * compressed table. Each library is unpacked from its jar into a directory that must be writable
- * and not mounted {@code noexec}. Only zstd is required: LZ4 falls back to Java, and without JNA
- * direct reads go through the JDK. Thread-safe.
+ * and not mounted {@code noexec}. Only zstd is required: LZ4 falls back to Java. Thread-safe.
  */
 public final class NativeLibraries {
   private static final Logger LOG = LoggerFactory.getLogger(NativeLibraries.class);
@@ -37,7 +36,7 @@ public final class NativeLibraries {
   public static synchronized Path load(Path fallback) {
     if (loadedFrom == null) {
       Path directory = loadZstd(temporary(), fallback);
-      loadJna(directory);
+      
       LOG.debug("LZ4 uses {}", Lz4.factory());
       loadedFrom = directory;
     }
@@ -76,15 +75,7 @@ public final class NativeLibraries {
     }
   }
 
-  private static void loadJna(Path directory) {
-    // Its default is under the home directory, which may be noexec too.
-    System.getProperties().putIfAbsent("jna.tmpdir", directory.toString());
-    try {
-      LOG.debug("JNA uses {}", NativeLibrary.getProcess());
-    } catch (LinkageError e) {
-      LOG.info("cannot load JNA ({}); going on without it", reason(e));
-    }
-  }
+
 
   private static String reason(LinkageError e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.testkit.FileSystemContract;
 import io.silkkv.engine.testkit.Seeded;
@@ -92,7 +91,7 @@ class UncachedFileSystemTest extends FileSystemContract {
     Path path = Files.createFile(directory.resolve("supported"));
     boolean works;
     try (FileChannel channel =
-        FileChannel.open(path, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT)) {
+        FileChannel.open(path, StandardOpenOption.WRITE, UncachedChannel.DIRECT)) {
       works = channel.write(new AlignedBuffers(REQUEST).takeForRead(), 0) == REQUEST;
     } catch (IOException | UnsupportedOperationException e) {
       works = false;

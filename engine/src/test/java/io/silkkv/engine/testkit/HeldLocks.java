@@ -13,7 +13,7 @@ public final class HeldLocks {
 
   /** One line for each: monitors with the method that took them, and locks of other kinds. */
   public static List<String> ofThisThread() {
-    long[] self = {Thread.currentThread().getId()};
+    long[] self = {Thread.currentThread().threadId()};
     ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(self, true, true)[0];
     List<String> held = new ArrayList<>();
     for (MonitorInfo monitor : info.getLockedMonitors()) {

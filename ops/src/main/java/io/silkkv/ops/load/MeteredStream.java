@@ -38,7 +38,7 @@ final class MeteredStream extends ProxyInputStream {
     }
   }
 
-  /** Does not ask the source: for a named pipe, Java 17 fails that with "Illegal seek". */
+  /** Does not ask the source: for a named pipe, that may fail with "Illegal seek". */
   @Override
   public int available() {
     return 0;

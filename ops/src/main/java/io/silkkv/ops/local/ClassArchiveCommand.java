@@ -48,11 +48,10 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   private static final String NAMES = "silkkv.archive.";
   private static final String LIB = System.getProperty("silkkv.lib", "");
   private static final int JAVA = Runtime.version().feature();
-  private static final String WRITING = JAVA >= 25 ? "AOTCacheOutput" : "ArchiveClassesAtExit";
-
-  /** Pointers as in a large heap: not compressed. */
+  
+/** Pointers as in a large heap: not compressed. */
   private static final String LARGE_HEAP =
-      (JAVA >= 21 ? "-XX:+UseZGC" : "-XX:-UseCompressedOops") + " -Xmx512m";
+      "-XX:+UseZGC -Xmx512m";
 
   private final Console console;
 
@@ -77,9 +76,6 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   @Option(names = "--into", hidden = true)
   private Path into = Path.of("");
 
-  @Option(names = "--copy-jars", arity = "1", hidden = true)
-  private boolean copyJars;
-
   /** An archive for nodes, and the JVM options of the node that writes its draft. */
   private record NodeArchive(Path draft, Path target, String options) {}
 
@@ -92,7 +88,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     Launcher launcher = Launcher.ofThisProcess();
     if (classes != null) {
       new CommandArchive(launcher, into)
-          .learnFrom(classes, copyJars ? Optional.of(Path.of(LIB)) : Optional.empty());
+          .learnFrom(classes);
       return ExitCode.OK;
     }
     Path file = named("nodes").orElseThrow();
@@ -275,7 +271,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
 
   /** The JVM writes the archive when it ends, which is part of the stop and of its limit. */
   private static Map<String, String> environment(NodeArchive archive) {
-    String writing = " -XX:" + WRITING + "=\"" + archive.draft() + "\"";
+    String writing = " -XX:AOTCacheOutput=\"" + archive.draft() + "\"";
     return Map.of(
         "SILKKV_JAVA_OPTS",
         archive.options() + writing,

@@ -24,10 +24,6 @@ import java.util.stream.Stream;
  * @param file named by the launcher: {@code client-JAVA-BUILD.archive}
  */
 record CommandArchive(Launcher launcher, Path file) {
-  /** Classes are then also linked, and loaded together at the start. */
-  private static final String LINKING =
-      Runtime.version().feature() >= 25 ? "-XX:+AOTClassLinking " : "";
-
   /** The directory with the lists. */
   Path lists() {
     return file.resolveSibling(file.getFileName() + ".lists");
@@ -49,8 +45,7 @@ record CommandArchive(Launcher launcher, Path file) {
     try {
       Files.write(list, union(all));
       kv(
-          LINKING
-              + "-Xshare:dump -XX:SharedClassListFile=\""
+          "-XX:+AOTClassLinking -Xshare:dump -XX:SharedClassListFile=\""
               + list
               + "\" -XX:SharedArchiveFile=\""
               + draft
@@ -80,10 +75,8 @@ record CommandArchive(Launcher launcher, Path file) {
   /**
    * Adds the lists of a user's own commands, unless another process is at work. What the JVM
    * refuses is not tried again: an empty list marks that, and an empty archive if there is none.
-   *
-   * @param jars to be copied next to the archive, for a JVM that archives nothing from their path
    */
-  void learnFrom(Map<String, Path> added, Optional<Path> jars)
+  void learnFrom(Map<String, Path> added)
       throws IOException, InterruptedException {
     Optional<ArchiveLock> lock = ArchiveLock.tryTake(file.resolveSibling("client.lock"));
     if (lock.isEmpty()) {
@@ -92,10 +85,7 @@ record CommandArchive(Launcher launcher, Path file) {
     try {
       if (!Files.exists(file)) {
         removeOthers();
-        if (jars.isPresent()) {
-          copyJars(jars.get(), file.resolveSibling("client.jars.new"));
-        }
-      } else if (added.keySet().stream().map(lists()::resolve).allMatch(Files::exists)) {
+        } else if (added.keySet().stream().map(lists()::resolve).allMatch(Files::exists)) {
         return;
       }
       add(added);
@@ -123,15 +113,7 @@ record CommandArchive(Launcher launcher, Path file) {
     }
   }
 
-  private void copyJars(Path lib, Path draft) throws IOException {
-    Files.createDirectory(draft);
-    try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, "*.jar")) {
-      for (Path jar : jars) {
-        Files.copy(jar, draft.resolve(jar.getFileName()));
-      }
-    }
-    Files.move(draft, file.resolveSibling(file.getFileName() + ".lib"));
-  }
+
 
   private void kv(String javaOptions, String... arguments)
       throws IOException, InterruptedException {

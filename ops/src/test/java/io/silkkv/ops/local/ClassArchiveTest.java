@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,7 +16,7 @@ class ClassArchiveTest {
   private CommandArchive madeBy(String body) throws Exception {
     Path script = Files.writeString(dir.resolve("silkkv"), "#!/bin/sh\n" + body + "\n");
     assertThat(script.toFile().setExecutable(true)).isTrue();
-    return new CommandArchive(new Launcher(script, dir), dir.resolve("client-17-new.archive"));
+    return new CommandArchive(new Launcher(script, dir), dir.resolve("client-25-new.archive"));
   }
 
   private Map<String, Path> list(String kind, String... lines) throws Exception {
@@ -31,13 +30,13 @@ class ClassArchiveTest {
         madeBy(
             "list=${SILKKV_JAVA_OPTS##*ListFile=}; eval \"grep -v Bad ${list%% *} >${SILKKV_JAVA_OPTS##*=}\"; eval \"! grep Bad ${list%% *}\"");
 
-    archive.learnFrom(list("put", "A id: 0", "B id: 1", "@cp B 1"), Optional.empty());
-    archive.learnFrom(list("scan", "Bad id: 0"), Optional.empty());
+    archive.learnFrom(list("put", "A id: 0", "B id: 1", "@cp B 1"));
+    archive.learnFrom(list("scan", "Bad id: 0"));
     assertThat(archive.file()).hasContent("A\nB\n@cp B 1");
     assertThat(archive.lists().resolve("scan")).isEmptyFile();
 
-    archive.learnFrom(list("get", "C id: 0", "@cp C 1", "A id: 1"), Optional.empty());
-    archive.learnFrom(list("get", "D id: 0"), Optional.empty());
+    archive.learnFrom(list("get", "C id: 0", "@cp C 1", "A id: 1"));
+    archive.learnFrom(list("get", "D id: 0"));
     assertThat(archive.file()).hasContent("C\nA\nB\n@cp C 1\n@cp B 1");
   }
 
@@ -51,29 +50,27 @@ class ClassArchiveTest {
 
   @Test
   void theArchiveOfCommandsReplacesThoseOfOtherBuildsForItsJava() throws Exception {
-    Path lib = Files.createDirectory(dir.resolve("lib"));
-    Files.writeString(lib.resolve("a.jar"), "jar");
-    Files.createFile(dir.resolve("client-17-old.archive"));
-    Files.createDirectory(dir.resolve("client-17-old.archive.lists"));
     Files.createFile(dir.resolve("client-25-old.archive"));
+    Files.createDirectory(dir.resolve("client-25-old.archive.lists"));
+    Files.createFile(dir.resolve("client-26-old.archive"));
     CommandArchive archive = madeBy("eval \"echo classes >${SILKKV_JAVA_OPTS##*=}\"");
 
-    archive.learnFrom(list("get", "A id: 0"), Optional.of(lib));
+    archive.learnFrom(list("get", "A id: 0"));
 
     assertThat(archive.file()).hasContent("classes");
-    assertThat(dir.resolve("client-17-new.archive.lib/a.jar")).hasContent("jar");
+    
     assertThat(dir.toFile().list((parent, name) -> name.startsWith("client")))
         .containsExactlyInAnyOrder(
-            "client-17-new.archive",
-            "client-17-new.archive.lib",
-            "client-17-new.archive.lists",
-            "client-25-old.archive");
+            "client-25-new.archive",
+            
+            "client-25-new.archive.lists",
+            "client-26-old.archive");
   }
 
   @Test
   void aJvmThatCannotMakeOneLeavesAnEmptyFile() throws Exception {
     CommandArchive archive = madeBy("exit 2");
-    archive.learnFrom(list("get", "A id: 0"), Optional.empty());
+    archive.learnFrom(list("get", "A id: 0"));
     assertThat(archive.file()).isEmptyFile();
   }
 

@@ -82,7 +82,7 @@ class LargeWorkIT {
     return node.client()
         .listener(
             operation -> {
-              loopThread = Thread.currentThread().getId();
+              loopThread = Thread.currentThread().threadId();
               calls.add(operation);
               int count = operation.equals("batch-get") ? 1 : 0;
               mostBatchGets.accumulateAndGet(batchGets.addAndGet(count), Math::max);

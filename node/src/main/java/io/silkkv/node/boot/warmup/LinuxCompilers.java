@@ -1,6 +1,10 @@
 package io.silkkv.node.boot.warmup;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import java.lang.foreign.Arena;
+import io.silkkv.engine.io.LibcFunction;
 
-import com.sun.jna.NativeLibrary;
+
 import io.silkkv.raftsm.runtime.Threads;
 import java.io.File;
 import java.io.IOException;
@@ -45,7 +49,7 @@ final class LinuxCompilers implements Compilers {
                     && schedule(0, SCHED_IDLE)
                     && schedule(0, SCHED_OTHER),
             task -> Threads.thread("silkkv-priority-probe", task).start())
-        .exceptionally(withoutJna -> false);
+        .exceptionally(unlinked -> false);
   }
 
   @Override
@@ -88,16 +92,18 @@ final class LinuxCompilers implements Compilers {
   }
 
   /** Thread 0 is the caller. */
-  private static int policyOf(int id) {
-    return call("sched_getscheduler", id);
+  private static long policyOf(int id) { return Calls.GET_SCHEDULER.call(id);
   }
 
   private static boolean schedule(int id, int policy) {
-    int[] priority = {0};
-    return call("sched_setscheduler", id, policy, priority) == 0;
+    try (Arena arena = Arena.ofConfined()) { return Calls.SET_SCHEDULER.call(id, policy, arena.allocateFrom(JAVA_INT, 0)) == 0; }
   }
 
-  private static int call(String function, Object... arguments) {
-    return NativeLibrary.getProcess().getFunction(function).invokeInt(arguments);
+  /** Linked at their first use, because other systems lack them. */
+  private static final class Calls {
+    static final LibcFunction GET_SCHEDULER = LibcFunction.of("sched_getscheduler", JAVA_INT, JAVA_INT);
+    static final LibcFunction SET_SCHEDULER = LibcFunction.of("sched_setscheduler", JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS);
+
+    private Calls() {}
   }
 }

@@ -6,7 +6,7 @@ import io.silkkv.router.KeyText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.datasketches.frequencies.ErrorType;
-import org.apache.datasketches.frequencies.ItemsSketch;
+import org.apache.datasketches.frequencies.FrequentItemsSketch;
 
 /**
  * Finds the most frequent keys of a stream, in under 100 KiB. It samples fewer keys the more there
@@ -43,7 +43,7 @@ final class KeyCounts {
   private volatile long stride = 1;
 
   @GuardedBy("this")
-  private ItemsSketch<Key> sketch = new ItemsSketch<>(SKETCH_SLOTS);
+  private FrequentItemsSketch<Key> sketch = new FrequentItemsSketch<>(SKETCH_SLOTS);
 
   @GuardedBy("this")
   private int samples;
@@ -69,11 +69,11 @@ final class KeyCounts {
   synchronized Map<Key, Long> take() {
     Map<Key, Long> counts = new LinkedHashMap<>();
     long least = Math.max(CHANCE_SAMPLES * stride, sketch.getMaximumError());
-    for (ItemsSketch.Row<Key> row : sketch.getFrequentItems(least, ErrorType.NO_FALSE_POSITIVES)) {
+    for (FrequentItemsSketch.Row<Key> row : sketch.getFrequentItems(least, ErrorType.NO_FALSE_POSITIVES)) {
       counts.put(row.getItem(), row.getEstimate());
     }
     stride = sketch.getStreamLength() / SAMPLES_PER_STRIDE / 2 | 1;
-    sketch = new ItemsSketch<>(SKETCH_SLOTS);
+    sketch = new FrequentItemsSketch<>(SKETCH_SLOTS);
     samples = 0;
     return counts;
   }

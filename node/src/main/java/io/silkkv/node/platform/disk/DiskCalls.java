@@ -46,7 +46,7 @@ public final class DiskCalls extends ForwardingFileSystem {
     /** An identity hash would cost a call into the JVM. */
     @Override
     public int hashCode() {
-      return Long.hashCode(thread.getId());
+      return Long.hashCode(thread.threadId());
     }
 
     @Override

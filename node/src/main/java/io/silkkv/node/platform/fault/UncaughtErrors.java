@@ -40,8 +40,7 @@ public final class UncaughtErrors implements Thread.UncaughtExceptionHandler {
   }
 
   /**
-   * The threads of one node. A group outlives its node: before JDK 19 its parent keeps it, and so
-   * does any shared thread that a library has started in it.
+   * The threads of one node. A group outlives its node if a library has started a shared thread in it.
    */
   public static final class Group extends ThreadGroup {
     /** Set to null once, by any thread. */

@@ -1,7 +1,13 @@
 package io.silkkv.node.platform.log;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.Arena;
+import io.silkkv.engine.io.LibcFunction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.sun.jna.NativeLibrary;
+
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -76,33 +82,43 @@ final class Descriptor extends OutputStream {
 
   @GuardedBy("this")
   private boolean isFull() {
-    // A struct pollfd on a little-endian machine.
-    int[] question = {saved < 0 ? number : saved, POLLOUT};
-    return call("poll", question, 1L, 0) == 0;
+    try (Arena arena = Arena.ofConfined()) {
+      // A struct pollfd on a little-endian machine.
+      MemorySegment question = arena.allocateFrom(JAVA_INT, saved < 0 ? number : saved, POLLOUT);
+      return Calls.POLL.call(question, 1L, 0) == 0;
+    }
   }
 
   @GuardedBy("this")
   private void divert() {
-    int nowhere = saved < 0 ? call("open", "/dev/null", O_WRONLY) : -1;
+    int nowhere = saved < 0 ? (int) Calls.OPEN.call(Calls.NOWHERE, O_WRONLY) : -1;
     if (nowhere >= 0) {
-      saved = call("dup", number);
+      saved = (int) Calls.DUP.call(number);
       if (saved >= 0) {
-        call("dup2", nowhere, number);
+        Calls.DUP2.call(nowhere, number);
       }
-      call("close", nowhere);
+      Calls.CLOSE.call(nowhere);
     }
   }
 
   @GuardedBy("this")
   private void restore() {
     if (saved >= 0) {
-      call("dup2", saved, number);
-      call("close", saved);
+      Calls.DUP2.call(saved, number);
+      Calls.CLOSE.call(saved);
       saved = -1;
     }
   }
 
-  private static int call(String function, Object... arguments) {
-    return NativeLibrary.getProcess().getFunction(function).invokeInt(arguments);
+  /** Linked at their first use, because Windows lacks some. */
+  private static final class Calls {
+    static final MemorySegment NOWHERE = Arena.global().allocateFrom("/dev/null");
+    static final LibcFunction POLL = LibcFunction.of("poll", JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
+    static final LibcFunction OPEN = LibcFunction.of("open", JAVA_INT, ADDRESS, JAVA_INT);
+    static final LibcFunction DUP = LibcFunction.of("dup", JAVA_INT, JAVA_INT);
+    static final LibcFunction DUP2 = LibcFunction.of("dup2", JAVA_INT, JAVA_INT, JAVA_INT);
+    static final LibcFunction CLOSE = LibcFunction.of("close", JAVA_INT, JAVA_INT);
+
+    private Calls() {}
   }
 }

@@ -57,10 +57,7 @@ public final class StandardStreams {
         + " did not take them; check the program or disk that receives it\n";
   }
 
-  /**
-   * Also keeps the JVM's own messages from waiting. It uses JNA, so a node calls it after it has
-   * chosen the directory for native libraries.
-   */
+  /** Also keeps the JVM's own messages from waiting. */
   public static void guardJvm() {
     if (OUTPUTS.isEmpty()) {
       return;

@@ -52,7 +52,7 @@ class StandardStreamsTest {
   private static Process start(String fault) throws IOException {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            // As the launcher does; else JDK 24's warning about JNA waits for the full pipe.
+            // As the launcher does; else the JVM's warning of native calls waits for the full pipe.
             "--enable-native-access=ALL-UNNAMED",
             "-Xmx32m",
             "-XX:+ExitOnOutOfMemoryError",

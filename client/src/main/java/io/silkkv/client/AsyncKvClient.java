@@ -273,16 +273,15 @@ public final class AsyncKvClient {
     }
     var unused =
         submit(() -> position.nextPage().counting())
-            .whenComplete(
-                (page, failure) -> {
-                  if (failure == null) {
-                    var unusedEntries = position.pass(page);
-                    countOn(position, total);
-                  } else {
-                    position.abandon(null);
-                    total.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((page, failure) -> {
+              if (failure == null) {
+                var unusedEntries = position.pass(page);
+                countOn(position, total);
+              } else {
+                position.abandon(null);
+                total.completeExceptionally(failure);
+              }
+            });
   }
 
   /** See {@link KvClient#lock(LockOptions)}. It has no deadline: cancel the future to give up. */

@@ -144,16 +144,15 @@ final class ClientCore {
     var unused =
         operation
             .future()
-            .whenComplete(
-                (value, failure) -> {
-                  Runnable delivery =
-                      onCallbackExecutor(() -> deliver(operation, failure, call, future));
-                  if (nested) {
-                    callbacks.executeFirst(delivery);
-                  } else {
-                    callbacks.execute(delivery);
-                  }
-                });
+            .whenComplete((value, failure) -> {
+              Runnable delivery =
+                  onCallbackExecutor(() -> deliver(operation, failure, call, future));
+              if (nested) {
+                callbacks.executeFirst(delivery);
+              } else {
+                callbacks.execute(delivery);
+              }
+            });
     return future;
   }
 

@@ -93,15 +93,14 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
     void begin() {
       var unused =
           releaseInternally()
-              .whenComplete(
-                  (deleted, failure) -> {
-                    if (failure == null) {
-                      outcome.complete(deleted);
-                    } else {
-                      outcome.completeExceptionally(
-                          failure instanceof CompletionException ? failure.getCause() : failure);
-                    }
-                  });
+              .whenComplete((deleted, failure) -> {
+                if (failure == null) {
+                  outcome.complete(deleted);
+                } else {
+                  outcome.completeExceptionally(
+                      failure instanceof CompletionException ? failure.getCause() : failure);
+                }
+              });
     }
   }
 

@@ -138,10 +138,8 @@ final class KeyPart {
   private static String unescaped(String stored) {
     return ESCAPES
         .matcher(stored)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    Character.toString(HexFormat.fromHexDigits(found.group(1)))));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(found.group(1)))));
   }
 
   private static long integerOf(String stored) {

@@ -103,17 +103,15 @@ public final class KvView implements Reads {
     if (!fitsOneCall(copies, read)) {
       // One after the other: together they might not fit the client's bytes in flight.
       return batchGetAsync(half(copies, true))
-          .thenCompose(
-              first ->
-                  batchGetAsync(half(copies, false)).thenApply(second -> joined(first, second)));
+          .thenCompose(first ->
+              batchGetAsync(half(copies, false)).thenApply(second -> joined(first, second)));
     }
     return run.callAsync(ByteString.copyFrom(copies.get(0)), view -> read)
-        .exceptionallyCompose(
-            failure ->
-                fitsInHalves(copies, ViewRun.cause(failure))
-                    ? batchGetAsync(half(copies, true))
-                        .thenCombine(batchGetAsync(half(copies, false)), KvView::joined)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            fitsInHalves(copies, ViewRun.cause(failure))
+                ? batchGetAsync(half(copies, true))
+                    .thenCombine(batchGetAsync(half(copies, false)), KvView::joined)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private static boolean fitsOneCall(List<byte[]> keys, BatchGetOperation read) {
@@ -202,17 +200,15 @@ public final class KvView implements Reads {
     }
     var unused =
         run.callAsync(rest.start(), walk.page(rest))
-            .thenAccept(
-                page -> {
-                  walk.pass(page);
-                  walkOn(walk, done);
-                })
-            .whenComplete(
-                (passed, failure) -> {
-                  if (failure != null) {
-                    done.completeExceptionally(ViewRun.cause(failure));
-                  }
-                });
+            .thenAccept(page -> {
+              walk.pass(page);
+              walkOn(walk, done);
+            })
+            .whenComplete((passed, failure) -> {
+              if (failure != null) {
+                done.completeExceptionally(ViewRun.cause(failure));
+              }
+            });
   }
 
   /** A scan or count between two pages. For one thread at a time. */

@@ -61,9 +61,8 @@ final class LeaderCache {
   }
 
   void forget(String nodeId) {
-    leaders.replaceAll(
-        (group, leader) ->
-            nodeId.equals(leader.nodeId()) ? new Leader(null, leader.term()) : leader);
+    leaders.replaceAll((group, leader) ->
+        nodeId.equals(leader.nodeId()) ? new Leader(null, leader.term()) : leader);
     shardLeaders.values().removeIf(nodeId::equals);
   }
 

@@ -82,35 +82,33 @@ final class LockCall<T> extends CompoundCall<T> {
     KvBatch batch = KvBatch.create().ifAbsent(key).put(key, value, options.ttl());
     var unused =
         core.submit(renewals.urgent(Requests.write(batch, sent + deadlineNanos)))
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure != null) {
-                    if (failure instanceof KvException known && known.maybeApplied()) {
-                      deleteOrphan(value);
-                    }
-                    failed(failure);
-                  } else if (result.applied()) {
-                    handOut(new KvLock(renewals, key, value, sent, result.version()));
-                  } else if (remainingNanos() > 0) {
-                    waitOn(null);
-                  } else {
-                    endWithoutLock(sent + deadlineNanos);
-                  }
-                });
+            .whenComplete((result, failure) -> {
+              if (failure != null) {
+                if (failure instanceof KvException known && known.maybeApplied()) {
+                  deleteOrphan(value);
+                }
+                failed(failure);
+              } else if (result.applied()) {
+                handOut(new KvLock(renewals, key, value, sent, result.version()));
+              } else if (remainingNanos() > 0) {
+                waitOn(null);
+              } else {
+                endWithoutLock(sent + deadlineNanos);
+              }
+            });
   }
 
   /** Reads the key once, because a key that holds data would look like a busy lock for ever. */
   private void endWithoutLock(long readDeadlineNanos) {
     var unused =
         core.submit(Requests.get(key, readDeadlineNanos))
-            .whenComplete(
-                (found, failure) -> {
-                  if (failure == null && found.isPresent() && found.get().timeLeft().isEmpty()) {
-                    outcome.completeExceptionally(noLock());
-                  } else {
-                    outcome.complete(shape.apply(Optional.empty()));
-                  }
-                });
+            .whenComplete((found, failure) -> {
+              if (failure == null && found.isPresent() && found.get().timeLeft().isEmpty()) {
+                outcome.completeExceptionally(noLock());
+              } else {
+                outcome.complete(shape.apply(Optional.empty()));
+              }
+            });
   }
 
   private long remainingNanos() {
@@ -144,18 +142,17 @@ final class LockCall<T> extends CompoundCall<T> {
     pause = new CompletableFuture<>();
     var unused =
         core.submit(Requests.get(key, core.deadlineAfter(deadlineNanos)))
-            .whenComplete(
-                (found, failure) -> {
-                  if (failure != null) {
-                    failed(failure);
-                  } else if (found.isEmpty()) {
-                    take();
-                  } else if (found.get().timeLeft().isPresent()) {
-                    waitOn(null);
-                  } else {
-                    outcome.completeExceptionally(noLock());
-                  }
-                });
+            .whenComplete((found, failure) -> {
+              if (failure != null) {
+                failed(failure);
+              } else if (found.isEmpty()) {
+                take();
+              } else if (found.get().timeLeft().isPresent()) {
+                waitOn(null);
+              } else {
+                outcome.completeExceptionally(noLock());
+              }
+            });
   }
 
   private KvException noLock() {
@@ -208,12 +205,11 @@ final class LockCall<T> extends CompoundCall<T> {
 
   private void listen(KvWatch watch) {
     var unused =
-        watch.listen(
-            event -> {
-              if (event.changes().stream().anyMatch(change -> !(change instanceof KvChange.Put))) {
-                core.timers().after(0, () -> pause.complete(null));
-              }
-            });
+        watch.listen(event -> {
+          if (event.changes().stream().anyMatch(change -> !(change instanceof KvChange.Put))) {
+            core.timers().after(0, () -> pause.complete(null));
+          }
+        });
     // The lock may have been released before the watch opened.
     pause.complete(null);
   }

@@ -336,24 +336,22 @@ final class MapLoader {
       asked.add(
           identify(endpoint)
               .thenAccept(answer -> answers.put(endpoint, answer))
-              .exceptionally(
-                  failure -> {
-                    if (Addressee.isWrongCluster(Status.trailersFromThrowable(failure))) {
-                      foreign.add(endpoint);
-                    }
-                    return null;
-                  }));
+              .exceptionally(failure -> {
+                if (Addressee.isWrongCluster(Status.trailersFromThrowable(failure))) {
+                  foreign.add(endpoint);
+                }
+                return null;
+              }));
     }
     var unused =
         CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-            .thenRun(
-                () -> {
-                  if (foreign.isEmpty()) {
-                    then.accept(answers);
-                  } else {
-                    failed(Denials.twoClusters(first, foreign));
-                  }
-                });
+            .thenRun(() -> {
+              if (foreign.isEmpty()) {
+                then.accept(answers);
+              } else {
+                failed(Denials.twoClusters(first, foreign));
+              }
+            });
   }
 
   /** The whole map of an endpoint; completes on the I/O thread. */

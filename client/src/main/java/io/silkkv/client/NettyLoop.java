@@ -133,14 +133,13 @@ final class NettyLoop implements ClientLoop {
 
   private void lookUp(Runnable task) {
     lookUpsUnderWay.incrementAndGet();
-    lookUps.execute(
-        () -> {
-          try {
-            task.run();
-          } finally {
-            lookUpsUnderWay.decrementAndGet();
-          }
-        });
+    lookUps.execute(() -> {
+      try {
+        task.run();
+      } finally {
+        lookUpsUnderWay.decrementAndGet();
+      }
+    });
   }
 
   /**
@@ -149,11 +148,10 @@ final class NettyLoop implements ClientLoop {
    */
   @Override
   public void shutdown() {
-    execute(
-        () -> {
-          channels.forEach(ManagedChannel::shutdownNow);
-          endWithChannels(TERMINATION_POLLS);
-        });
+    execute(() -> {
+      channels.forEach(ManagedChannel::shutdownNow);
+      endWithChannels(TERMINATION_POLLS);
+    });
   }
 
   @Override

@@ -82,10 +82,8 @@ final class NodeAddresses {
    */
   List<String> unknown(ShardMap map) {
     return endpoints.stream()
-        .filter(
-            endpoint ->
-                map.nodes().stream()
-                    .noneMatch(n -> n.peerId().equals(peerByEndpoint.get(endpoint))))
+        .filter(endpoint ->
+            map.nodes().stream().noneMatch(n -> n.peerId().equals(peerByEndpoint.get(endpoint))))
         .filter(endpoint -> map.nodes().stream().noneMatch(n -> n.address().equals(endpoint)))
         .toList();
   }

@@ -151,11 +151,10 @@ final class ReadSet {
 
   /** Adds the conditions that hold exactly if all that was read is unchanged. */
   void guard(KvBatch batch) {
-    keysRead.forEach(
-        (key, found) ->
-            found.ifPresentOrElse(
-                entry -> batch.ifVersion(key.toByteArray(), entry.version()),
-                () -> batch.ifAbsent(key.toByteArray())));
+    keysRead.forEach((key, found) ->
+        found.ifPresentOrElse(
+            entry -> batch.ifVersion(key.toByteArray(), entry.version()),
+            () -> batch.ifAbsent(key.toByteArray())));
     for (PageSpan stretch : pageSpans) {
       spansRead.within(stretch.span()).forEach(span -> batch.ifNoneNewer(span, stretch.sequence()));
     }

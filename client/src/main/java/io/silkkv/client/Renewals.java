@@ -130,14 +130,12 @@ final class Renewals {
     }
     long version = key.version();
     return send(KvBatch.create().ifVersion(key.key(), version).delete(key.key()))
-        .thenCompose(
-            deleted ->
-                deleted ? CompletableFuture.completedFuture(true) : deleteIfRenewed(key, version))
-        .exceptionallyCompose(
-            failure ->
-                givesUpVersions(failure.getCause())
-                    ? delete(key)
-                    : CompletableFuture.failedFuture(failure));
+        .thenCompose(deleted ->
+            deleted ? CompletableFuture.completedFuture(true) : deleteIfRenewed(key, version))
+        .exceptionallyCompose(failure ->
+            givesUpVersions(failure.getCause())
+                ? delete(key)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** A renewal that was under way may have come first. */
@@ -188,14 +186,13 @@ final class Renewals {
         };
     CompletableFuture<Boolean> deleted = delete(key, value);
     var unused =
-        deleted.whenComplete(
-            (done, failure) -> {
-              if (failure instanceof KvException known
-                  && known.isTransient()
-                  && useful.getAsBoolean()) {
-                core.timers().backOff(earlier, MAX_POLL_NANOS, again);
-              }
-            });
+        deleted.whenComplete((done, failure) -> {
+          if (failure instanceof KvException known
+              && known.isTransient()
+              && useful.getAsBoolean()) {
+            core.timers().backOff(earlier, MAX_POLL_NANOS, again);
+          }
+        });
     return deleted;
   }
 
@@ -260,16 +257,15 @@ final class Renewals {
     long sent = core.now();
     var unused =
         core.submitAhead(urgent(Requests.write(batch, reply -> reply, sent + trustedNanos)))
-            .whenComplete(
-                (result, failure) -> {
-                  members.forEach(underWay::remove);
-                  if (comparesVersions && givesUpVersions(failure)) {
-                    renew(members);
-                  } else {
-                    ended(members, sent, result, failure);
-                  }
-                  over.complete(true);
-                });
+            .whenComplete((result, failure) -> {
+              members.forEach(underWay::remove);
+              if (comparesVersions && givesUpVersions(failure)) {
+                renew(members);
+              } else {
+                ended(members, sent, result, failure);
+              }
+              over.complete(true);
+            });
   }
 
   /** What is neither renewed nor repeated here is due again at the next poll. */

@@ -145,9 +145,8 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
       }
       return CompletableFuture.completedFuture(run)
           .thenCompose(function)
-          .handle(
-              (result, thrown) ->
-                  new Ending<>(run, run.end(), result, thrown == null ? null : cause(thrown)));
+          .handle((result, thrown) ->
+              new Ending<>(run, run.end(), result, thrown == null ? null : cause(thrown)));
     }
 
     /** Completes the outcome, or has the function run again. */
@@ -155,12 +154,11 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
       var unused =
           finished
               .thenCompose(ending -> holds(ending).thenAccept(held -> goOn(ending, held)))
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure != null) {
-                      outcome.completeExceptionally(cause(failure));
-                    }
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure != null) {
+                  outcome.completeExceptionally(cause(failure));
+                }
+              });
     }
 
     /** Commits or confirms a run; false if it had a conflict. */

@@ -104,20 +104,19 @@ abstract sealed class ViewCall<T> extends CompoundCall<T> {
       var unused =
           CompletableFuture.completedFuture(new KvView(run))
               .thenCompose(function)
-              .whenComplete(
-                  (result, thrown) -> {
-                    try {
-                      if (runsAgain()) {
-                        core.callbacks().execute(this::runOnce);
-                      } else if (thrown == null) {
-                        outcome.complete(result);
-                      } else {
-                        outcome.completeExceptionally(ViewRun.cause(thrown));
-                      }
-                    } catch (KvException late) {
-                      outcome.completeExceptionally(late);
-                    }
-                  });
+              .whenComplete((result, thrown) -> {
+                try {
+                  if (runsAgain()) {
+                    core.callbacks().execute(this::runOnce);
+                  } else if (thrown == null) {
+                    outcome.complete(result);
+                  } else {
+                    outcome.completeExceptionally(ViewRun.cause(thrown));
+                  }
+                } catch (KvException late) {
+                  outcome.completeExceptionally(late);
+                }
+              });
     }
   }
 }

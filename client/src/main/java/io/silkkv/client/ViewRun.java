@@ -76,10 +76,9 @@ final class ViewRun {
         .delivered()
         .thenApply(OpenViewResponse::getView)
         .thenCompose(view -> core.callAsync(new ViewOperation<>(read.apply(view), view), waits))
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    cause(failure) instanceof KvException known ? noted(known) : failure));
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                cause(failure) instanceof KvException known ? noted(known) : failure));
   }
 
   static Throwable cause(Throwable failure) {

@@ -73,15 +73,14 @@ final class WatchStreams {
 
   void start(WatchDriver run) {
     try {
-      loop.execute(
-          () -> {
-            if (closed) {
-              run.fail(new KvException.Closed(false));
-            } else {
-              runs.add(run);
-              run.attempt();
-            }
-          });
+      loop.execute(() -> {
+        if (closed) {
+          run.fail(new KvException.Closed(false));
+        } else {
+          runs.add(run);
+          run.attempt();
+        }
+      });
     } catch (RejectedExecutionException ended) {
       throw new KvException.Closed(false);
     }

@@ -325,17 +325,16 @@ final class WriteOrder {
     var unused =
         fence
             .future()
-            .whenComplete(
-                (done, failure) -> {
-                  place.fencing = false;
-                  if (failure instanceof KvException.DeadlineExceeded) {
-                    expireWaiters(place, fence);
-                    wake(place);
-                  } else if (doubts.contains(place)) {
-                    // A session that has expired refuses the write too. Other refusals would stay.
-                    remove(place);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              place.fencing = false;
+              if (failure instanceof KvException.DeadlineExceeded) {
+                expireWaiters(place, fence);
+                wake(place);
+              } else if (doubts.contains(place)) {
+                // A session that has expired refuses the write too. Other refusals would stay.
+                remove(place);
+              }
+            });
     calls.begin(fence);
   }
 

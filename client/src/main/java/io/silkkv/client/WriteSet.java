@@ -90,12 +90,11 @@ final class WriteSet {
     KeySpans keys = new KeySpans();
     deleted.within(span).forEach(keys::add);
     span.in(changes)
-        .forEach(
-            (key, change) -> {
-              if (change.overwrites()) {
-                keys.add(KeySpan.ofKey(key));
-              }
-            });
+        .forEach((key, change) -> {
+          if (change.overwrites()) {
+            keys.add(KeySpan.ofKey(key));
+          }
+        });
     return keys;
   }
 

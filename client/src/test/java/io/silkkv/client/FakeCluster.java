@@ -143,15 +143,14 @@ final class FakeCluster implements AutoCloseable {
   synchronized void misaddress(String nodeId, FakeNode answering) {
     List<NodeInfo> infos =
         nodes.stream()
-            .map(
-                node ->
-                    new NodeInfo(
-                        node.id(),
-                        node.id().equals(nodeId)
-                            ? answering.address().replace("127.0.0.1", "localhost")
-                            : node.address(),
-                        "",
-                        ""))
+            .map(node ->
+                new NodeInfo(
+                    node.id(),
+                    node.id().equals(nodeId)
+                        ? answering.address().replace("127.0.0.1", "localhost")
+                        : node.address(),
+                    "",
+                    ""))
             .toList();
     map = new ShardMap(map.version() + 1, CLUSTER, map.meta(), map.shards(), infos);
   }
@@ -242,10 +241,9 @@ final class FakeCluster implements AutoCloseable {
   synchronized GetShardMapResponse shardMap(FakeNode node, GetShardMapRequest request) {
     history = history.with(map);
     GetShardMapResponse.Builder response = history.answer(request, map).setNodeId(node.id());
-    leaders.forEach(
-        (shardId, nodeId) ->
-            response.addLeaders(
-                ShardLeader.newBuilder().setShardId(shardId).setNodeId(nodeId).setTerm(1)));
+    leaders.forEach((shardId, nodeId) ->
+        response.addLeaders(
+            ShardLeader.newBuilder().setShardId(shardId).setNodeId(nodeId).setTerm(1)));
     return response.build();
   }
 

@@ -182,15 +182,14 @@ class KvClientBalancerTest {
   @Test
   void aWriteInFlightEndsOnItsConnectionWhichThenCloses() {
     var held = new CompletableFuture<StreamCall>();
-    cluster.script(
-        (node, call) -> {
-          if (node != first) {
-            return null;
-          }
-          return call.hasWrite() && held.complete(call)
-              ? FakeCluster.NO_REPLY
-              : FakeCluster.error(KvErrors.refused(Reason.SHUTTING_DOWN, "stopping"));
-        });
+    cluster.script((node, call) -> {
+      if (node != first) {
+        return null;
+      }
+      return call.hasWrite() && held.complete(call)
+          ? FakeCluster.NO_REPLY
+          : FakeCluster.error(KvErrors.refused(Reason.SHUTTING_DOWN, "stopping"));
+    });
     int applied = cluster.applied();
     var write = client.async().put("z", "1");
     StreamCall call = held.join();
@@ -206,13 +205,12 @@ class KvClientBalancerTest {
 
   @Test
   void aSnapshotScanStaysWithItsView() {
-    cluster.script(
-        (node, call) -> {
-          if (call.getScan().getPin()) {
-            return node == first ? page(call) : refuse(Reason.UNAVAILABLE);
-          }
-          return node == first ? refuse(Reason.NO_LEADER) : null;
-        });
+    cluster.script((node, call) -> {
+      if (call.getScan().getPin()) {
+        return node == first ? page(call) : refuse(Reason.UNAVAILABLE);
+      }
+      return node == first ? refuse(Reason.NO_LEADER) : null;
+    });
     try (KvScan scan = client.scan(ScanOptions.prefix("b").snapshot())) {
       scan.next();
       await(() -> first.calls() >= 5);
@@ -256,15 +254,14 @@ class KvClientBalancerTest {
     first.watches().insteadOfOpening(() -> nanos.addAndGet(Duration.ofSeconds(2).toNanos()));
     KvClient hasty = client.withDeadline(Duration.ofMillis(200));
 
-    await(
-        () -> {
-          try {
-            hasty.watch(WatchOptions.key("a")).close();
-            return true;
-          } catch (KvException.DeadlineExceeded late) {
-            return false;
-          }
-        });
+    await(() -> {
+      try {
+        hasty.watch(WatchOptions.key("a")).close();
+        return true;
+      } catch (KvException.DeadlineExceeded late) {
+        return false;
+      }
+    });
 
     assertThat(second.watches().keys()).contains("a");
   }

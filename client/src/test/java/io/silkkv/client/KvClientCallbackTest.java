@@ -70,13 +70,12 @@ class KvClientCallbackTest {
           client
               .async()
               .get("a")
-              .thenApply(
-                  unused ->
-                      client
-                          .async()
-                          .get("b")
-                          .handle((found, e) -> e == null || e instanceof KvException.Overloaded)
-                          .join()));
+              .thenApply(unused ->
+                  client
+                      .async()
+                      .get("b")
+                      .handle((found, e) -> e == null || e instanceof KvException.Overloaded)
+                      .join()));
     }
     gate.countDown();
 

@@ -91,14 +91,13 @@ class KvClientLoadTest {
   void aSmallCallDoesNotWaitBehindBulk(Bulk bulk) throws InterruptedException {
     CountDownLatch arrived = new CountDownLatch(1);
     CountDownLatch gate = new CountDownLatch(1);
-    cluster.script(
-        (node, call) -> {
-          if (call.hasScan() || call.getSerializedSize() >= 64 << 10) {
-            arrived.countDown();
-            await(gate);
-          }
-          return null;
-        });
+    cluster.script((node, call) -> {
+      if (call.hasScan() || call.getSerializedSize() >= 64 << 10) {
+        arrived.countDown();
+        await(gate);
+      }
+      return null;
+    });
     try (KvClient client = cluster.client().build()) {
       CompletableFuture<?> held =
           switch (bulk) {
@@ -160,14 +159,13 @@ class KvClientLoadTest {
   void largeCallsWaitInTheClientWhileANodeHasEnoughOfThem() {
     int value = 1 << 20;
     Set<Long> atTheNode = ConcurrentHashMap.newKeySet();
-    cluster.script(
-        (node, call) -> {
-          if (call.getSerializedSize() < value) {
-            return null;
-          }
-          atTheNode.add(call.getCallId());
-          return FakeCluster.NO_REPLY;
-        });
+    cluster.script((node, call) -> {
+      if (call.getSerializedSize() < value) {
+        return null;
+      }
+      atTheNode.add(call.getCallId());
+      return FakeCluster.NO_REPLY;
+    });
     Duration ample = Duration.ofMinutes(5);
     KvClientBuilder patient = cluster.client().deadline(ample).attemptTimeout(ample);
     try (KvClient client = patient.largeWindowBytes(4 * value).build()) {
@@ -233,11 +231,10 @@ class KvClientLoadTest {
 
       AtomicInteger done = new AtomicInteger();
       Thread waiting =
-          new Thread(
-              () -> {
-                client.put("a", "1");
-                done.set(1);
-              });
+          new Thread(() -> {
+            client.put("a", "1");
+            done.set(1);
+          });
       waiting.start();
       Awaitility.await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
       gate.countDown();
@@ -295,11 +292,10 @@ class KvClientLoadTest {
     try (KvClient client = cluster.client(now::get)) {
       client.put("a", "1");
       client.batchGet(List.of("a".getBytes(UTF_8), "b".getBytes(UTF_8)));
-      cluster.script(
-          (node, call) -> {
-            now.addAndGet(Duration.ofMinutes(1).toNanos());
-            return FakeCluster.NO_REPLY;
-          });
+      cluster.script((node, call) -> {
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        return FakeCluster.NO_REPLY;
+      });
       assertThatThrownBy(() -> client.get("a")).isInstanceOf(KvException.DeadlineExceeded.class);
       cluster.script((node, call) -> FakeCluster.NO_REPLY);
       client.async().get("a").cancel(false);
@@ -311,27 +307,25 @@ class KvClientLoadTest {
   @Test
   void aCounterStaysExactUnderManyThreadsAndBrokenStreams() throws Exception {
     AtomicInteger calls = new AtomicInteger();
-    cluster.script(
-        (node, call) -> {
-          if (calls.incrementAndGet() % 97 == 0) {
-            cluster.execute(node, call);
-            node.breakStreams();
-            return FakeCluster.NO_REPLY;
-          }
-          return null;
-        });
+    cluster.script((node, call) -> {
+      if (calls.incrementAndGet() % 97 == 0) {
+        cluster.execute(node, call);
+        node.breakStreams();
+        return FakeCluster.NO_REPLY;
+      }
+      return null;
+    });
     try (KvClient client = cluster.client().build()) {
       List<Thread> threads = new ArrayList<>();
       List<Throwable> failures = new java.util.concurrent.CopyOnWriteArrayList<>();
       for (int t = 0; t < 8; t++) {
         String key = "k" + t;
         Thread thread =
-            new Thread(
-                () -> {
-                  for (int i = 0; i < 100; i++) {
-                    client.put(key, Integer.toString(i));
-                  }
-                });
+            new Thread(() -> {
+              for (int i = 0; i < 100; i++) {
+                client.put(key, Integer.toString(i));
+              }
+            });
         thread.setUncaughtExceptionHandler((failed, failure) -> failures.add(failure));
         thread.start();
         threads.add(thread);

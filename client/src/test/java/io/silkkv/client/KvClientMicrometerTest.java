@@ -25,15 +25,14 @@ class KvClientMicrometerTest {
     try (FakeCluster cluster = new FakeCluster(1);
         KvClient client = cluster.client(cluster.withUsualTimeouts().listener(listener), () -> 0)) {
       AtomicInteger calls = new AtomicInteger();
-      cluster.script(
-          (node, call) ->
-              call.hasGet() || calls.incrementAndGet() <= 2
-                  ? FakeCluster.error(
-                      KvErrors.detail(
-                          call.hasGet() ? Reason.PERMISSION_DENIED : Reason.OVERLOADED,
-                          Applied.NEVER,
-                          "no"))
-                  : null);
+      cluster.script((node, call) ->
+          call.hasGet() || calls.incrementAndGet() <= 2
+              ? FakeCluster.error(
+                  KvErrors.detail(
+                      call.hasGet() ? Reason.PERMISSION_DENIED : Reason.OVERLOADED,
+                      Applied.NEVER,
+                      "no"))
+              : null);
       client.put("a", "1");
       client.async().put("a", "2").join();
       assertThatThrownBy(client.async().get("a")::join).hasCauseInstanceOf(KvException.class);
@@ -52,11 +51,10 @@ class KvClientMicrometerTest {
     registry
         .observationConfig()
         .observationHandler(context -> true)
-        .observationFilter(
-            context -> {
-              stopped.add(context);
-              return context;
-            });
+        .observationFilter(context -> {
+          stopped.add(context);
+          return context;
+        });
     var listener = new KvObservations(registry);
     try (FakeCluster cluster = new FakeCluster(1);
         KvClient client = cluster.client(cluster.withUsualTimeouts().listener(listener), () -> 0)) {

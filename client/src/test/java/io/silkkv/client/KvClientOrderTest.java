@@ -54,16 +54,15 @@ class KvClientOrderTest {
   @ValueSource(longs = {1, 2, 3, 4})
   void writesOfAllKindsTakeEffectInOrderThroughRetries(long seed) {
     Random faults = new Random(seed);
-    cluster.script(
-        (node, call) -> {
-          if (!call.hasWrite() || faults.nextInt(5) > 0) {
-            return null;
-          }
-          if (faults.nextBoolean()) {
-            cluster.execute(node, call);
-          }
-          return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
-        });
+    cluster.script((node, call) -> {
+      if (!call.hasWrite() || faults.nextInt(5) > 0) {
+        return null;
+      }
+      if (faults.nextBoolean()) {
+        cluster.execute(node, call);
+      }
+      return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
+    });
     Random random = new Random(seed);
     TreeMap<String, String> model = new TreeMap<>();
     List<CompletableFuture<?>> calls = new ArrayList<>();
@@ -181,12 +180,11 @@ class KvClientOrderTest {
 
   @Test
   void aRefusedWriteDoesNotFailThoseThatWentWithIt() {
-    cluster.script(
-        (node, call) ->
-            call.getWrite().getMutationsList().stream()
-                    .anyMatch(change -> change.getPut().getValue().toStringUtf8().equals("bad"))
-                ? FakeCluster.error(KvErrors.badField(Reason.INVALID_ARGUMENT, "value", "bad"))
-                : null);
+    cluster.script((node, call) ->
+        call.getWrite().getMutationsList().stream()
+                .anyMatch(change -> change.getPut().getValue().toStringUtf8().equals("bad"))
+            ? FakeCluster.error(KvErrors.badField(Reason.INVALID_ARGUMENT, "value", "bad"))
+            : null);
     CountDownLatch gate = new CountDownLatch(1);
     cluster.node("n1").gate(gate);
     var puts = List.of("1", "2", "bad", "4").stream().map(v -> client.async().put("a", v)).toList();
@@ -232,11 +230,10 @@ class KvClientOrderTest {
 
   @Test
   void aConflictJustBeforeTheDeadlineIsNotRetried() {
-    cluster.script(
-        (node, call) ->
-            nanos.compareAndSet(0, Duration.ofMillis(900).toNanos())
-                ? FakeCluster.error(KvErrors.refused(Reason.CONFLICT, "key a is locked"))
-                : null);
+    cluster.script((node, call) ->
+        nanos.compareAndSet(0, Duration.ofMillis(900).toNanos())
+            ? FakeCluster.error(KvErrors.refused(Reason.CONFLICT, "key a is locked"))
+            : null);
 
     assertThatThrownBy(client.async().withDeadline(Duration.ofSeconds(1)).put("a", "1")::join)
         .cause()

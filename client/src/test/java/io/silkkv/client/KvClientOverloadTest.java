@@ -113,9 +113,8 @@ class KvClientOverloadTest {
     shedWrites(1);
     client.put("a", "1");
     writes.set(0);
-    cluster.script(
-        (node, call) ->
-            call.hasWrite() && writes.incrementAndGet() > 0 ? FakeCluster.NO_REPLY : null);
+    cluster.script((node, call) ->
+        call.hasWrite() && writes.incrementAndGet() > 0 ? FakeCluster.NO_REPLY : null);
     List<CompletableFuture<?>> puts = puts(CALLS - 1);
     awaitWrites(CallWindow.MIN_CALLS);
 
@@ -129,12 +128,10 @@ class KvClientOverloadTest {
 
   @Test
   void aShedRetryDoesNotHideThatAnEarlierAttemptMayBeApplied() {
-    cluster.script(
-        (node, call) ->
-            writes.incrementAndGet() == 1
-                ? FakeCluster.error(
-                    KvErrors.detail(Reason.DEADLINE_EXCEEDED, Applied.MAYBE, "late"))
-                : SHED.clone());
+    cluster.script((node, call) ->
+        writes.incrementAndGet() == 1
+            ? FakeCluster.error(KvErrors.detail(Reason.DEADLINE_EXCEEDED, Applied.MAYBE, "late"))
+            : SHED.clone());
     CompletableFuture<?> put = client.async().put("k", "1");
     awaitWrites(3);
 

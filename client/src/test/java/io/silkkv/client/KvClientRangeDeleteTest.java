@@ -43,11 +43,10 @@ class KvClientRangeDeleteTest {
 
   @Test
   void theFirstShardLearnsTheWholeRangeAndSoCanRefuseAllOfIt() {
-    cluster.script(
-        (node, call) ->
-            call.getWrite().getPartOf().getEnd().toStringUtf8().equals("z")
-                ? FakeCluster.error(KvErrors.refused(Reason.PERMISSION_DENIED, "only up to p"))
-                : null);
+    cluster.script((node, call) ->
+        call.getWrite().getPartOf().getEnd().toStringUtf8().equals("z")
+            ? FakeCluster.error(KvErrors.refused(Reason.PERMISSION_DENIED, "only up to p"))
+            : null);
 
     assertThat(failure().maybeApplied()).isFalse();
     assertThat(keys()).containsExactly("b", "h", "q");
@@ -55,14 +54,13 @@ class KvClientRangeDeleteTest {
 
   @Test
   void aDeadlineInALaterShardDoesNotClaimThatNothingWasDeleted() {
-    cluster.script(
-        (node, call) -> {
-          if (!deletesFrom("p", call)) {
-            return null;
-          }
-          nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
-          return FakeCluster.error(KvErrors.retryLater(Reason.OVERLOADED, 1, "busy"));
-        });
+    cluster.script((node, call) -> {
+      if (!deletesFrom("p", call)) {
+        return null;
+      }
+      nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
+      return FakeCluster.error(KvErrors.retryLater(Reason.OVERLOADED, 1, "busy"));
+    });
 
     KvException failure = failure();
 
@@ -73,9 +71,8 @@ class KvClientRangeDeleteTest {
   }
 
   private void refuseFrom(String start, Reason reason) {
-    cluster.script(
-        (node, call) ->
-            deletesFrom(start, call) ? FakeCluster.error(KvErrors.refused(reason, "no")) : null);
+    cluster.script((node, call) ->
+        deletesFrom(start, call) ? FakeCluster.error(KvErrors.refused(reason, "no")) : null);
   }
 
   private static boolean deletesFrom(String start, StreamCall call) {

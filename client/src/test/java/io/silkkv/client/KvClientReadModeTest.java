@@ -40,23 +40,22 @@ class KvClientReadModeTest {
   @BeforeEach
   void everyReplicaAnswers() {
     client.put("a", "1");
-    cluster.script(
-        (node, call) -> {
-          RequestHeader header = header(call);
-          if (header == null) {
-            return null;
-          }
-          asked.add(node.id());
-          headers.add(header);
-          if (silent.contains(node.id())) {
-            return FakeCluster.NO_REPLY;
-          }
-          if (tooStale.contains(node.id())) {
-            return StreamReply.newBuilder()
-                .setError(KvErrors.refused(Reason.TOO_STALE, node.id() + " is behind"));
-          }
-          return answer(call);
-        });
+    cluster.script((node, call) -> {
+      RequestHeader header = header(call);
+      if (header == null) {
+        return null;
+      }
+      asked.add(node.id());
+      headers.add(header);
+      if (silent.contains(node.id())) {
+        return FakeCluster.NO_REPLY;
+      }
+      if (tooStale.contains(node.id())) {
+        return StreamReply.newBuilder()
+            .setError(KvErrors.refused(Reason.TOO_STALE, node.id() + " is behind"));
+      }
+      return answer(call);
+    });
   }
 
   @AfterEach

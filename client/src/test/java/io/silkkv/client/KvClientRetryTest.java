@@ -83,14 +83,13 @@ class KvClientRetryTest {
   @Test
   void aLostReplyDoesNotApplyAWriteTwice() {
     AtomicInteger calls = new AtomicInteger();
-    cluster.script(
-        (node, call) -> {
-          if (calls.incrementAndGet() > 1) {
-            return null;
-          }
-          cluster.execute(node, call);
-          return FakeCluster.NO_REPLY;
-        });
+    cluster.script((node, call) -> {
+      if (calls.incrementAndGet() > 1) {
+        return null;
+      }
+      cluster.execute(node, call);
+      return FakeCluster.NO_REPLY;
+    });
 
     client.put("counter", "1");
 
@@ -101,16 +100,15 @@ class KvClientRetryTest {
   @Test
   void aBrokenStreamFailsItsCallsInsideAndTheyAreRepeated() {
     Map<String, Boolean> seen = new ConcurrentHashMap<>();
-    cluster.script(
-        (node, call) -> {
-          boolean first = seen.putIfAbsent(node.id(), true) == null;
-          if (first && call.hasWrite()) {
-            cluster.execute(node, call);
-            node.breakStreams();
-            return FakeCluster.NO_REPLY;
-          }
-          return null;
-        });
+    cluster.script((node, call) -> {
+      boolean first = seen.putIfAbsent(node.id(), true) == null;
+      if (first && call.hasWrite()) {
+        cluster.execute(node, call);
+        node.breakStreams();
+        return FakeCluster.NO_REPLY;
+      }
+      return null;
+    });
 
     client.put("a", "1");
 
@@ -148,12 +146,11 @@ class KvClientRetryTest {
   @Test
   void anExpiredSessionAfterAnUnclearAttemptIsLeftToTheApplication() {
     AtomicInteger calls = new AtomicInteger();
-    cluster.script(
-        (node, call) ->
-            FakeCluster.error(
-                calls.incrementAndGet() == 1
-                    ? KvErrors.detail(Reason.UNAVAILABLE, Applied.MAYBE, "lost")
-                    : KvErrors.detail(Reason.SESSION_EXPIRED, Applied.MAYBE, "forgotten")));
+    cluster.script((node, call) ->
+        FakeCluster.error(
+            calls.incrementAndGet() == 1
+                ? KvErrors.detail(Reason.UNAVAILABLE, Applied.MAYBE, "lost")
+                : KvErrors.detail(Reason.SESSION_EXPIRED, Applied.MAYBE, "forgotten")));
 
     assertThatThrownBy(() -> client.put("a", "1"))
         .isInstanceOfSatisfying(
@@ -175,11 +172,10 @@ class KvClientRetryTest {
 
   @Test
   void aWriteWithoutAnswerMayHaveBeenApplied() {
-    cluster.script(
-        (node, call) -> {
-          nanos.set(Duration.ofMillis(200).toNanos());
-          return FakeCluster.NO_REPLY;
-        });
+    cluster.script((node, call) -> {
+      nanos.set(Duration.ofMillis(200).toNanos());
+      return FakeCluster.NO_REPLY;
+    });
     assertThatThrownBy(() -> stepped.withDeadline(Duration.ofMillis(200)).put("a", "1"))
         .isInstanceOfSatisfying(
             KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isTrue())
@@ -198,12 +194,11 @@ class KvClientRetryTest {
   @Test
   void oneUnclearAttemptMakesTheWholeWriteUnclear() {
     AtomicInteger calls = new AtomicInteger();
-    cluster.script(
-        (node, call) ->
-            FakeCluster.error(
-                calls.incrementAndGet() == 1
-                    ? KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "unclear")
-                    : KvErrors.detail(Reason.NO_LEADER, Applied.NEVER, "clear")));
+    cluster.script((node, call) ->
+        FakeCluster.error(
+            calls.incrementAndGet() == 1
+                ? KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "unclear")
+                : KvErrors.detail(Reason.NO_LEADER, Applied.NEVER, "clear")));
     assertThatThrownBy(() -> stepped.withDeadline(Duration.ofMillis(300)).put("a", "1"))
         .isInstanceOfSatisfying(
             KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isTrue());
@@ -211,9 +206,8 @@ class KvClientRetryTest {
 
   @Test
   void aRetryAfterBeyondTheDeadlineFailsAtOnce() {
-    cluster.script(
-        (node, call) ->
-            FakeCluster.error(KvErrors.retryLater(Reason.OVERLOADED, 7_200_000, "full")));
+    cluster.script((node, call) ->
+        FakeCluster.error(KvErrors.retryLater(Reason.OVERLOADED, 7_200_000, "full")));
     assertThatThrownBy(() -> stepped.withDeadline(Duration.ofHours(1)).get("a"))
         .isInstanceOf(KvException.DeadlineExceeded.class);
   }
@@ -221,11 +215,10 @@ class KvClientRetryTest {
   @Test
   void aRetryAfterIsHonoured() {
     AtomicInteger calls = new AtomicInteger();
-    cluster.script(
-        (node, call) ->
-            calls.incrementAndGet() > 1
-                ? null
-                : FakeCluster.error(KvErrors.retryLater(Reason.OVERLOADED, 150, "full")));
+    cluster.script((node, call) ->
+        calls.incrementAndGet() > 1
+            ? null
+            : FakeCluster.error(KvErrors.retryLater(Reason.OVERLOADED, 150, "full")));
     long start = System.nanoTime();
     client.put("a", "1");
     assertThat(Duration.ofNanos(System.nanoTime() - start))
@@ -249,14 +242,13 @@ class KvClientRetryTest {
     cluster.script((node, call) -> FakeCluster.NO_REPLY);
     AtomicInteger outcome = new AtomicInteger();
     Thread caller =
-        new Thread(
-            () -> {
-              try {
-                client.get("a");
-              } catch (KvException.Interrupted interrupted) {
-                outcome.set(Thread.currentThread().isInterrupted() ? 1 : 2);
-              }
-            });
+        new Thread(() -> {
+          try {
+            client.get("a");
+          } catch (KvException.Interrupted interrupted) {
+            outcome.set(Thread.currentThread().isInterrupted() ? 1 : 2);
+          }
+        });
     caller.start();
     org.awaitility.Awaitility.await().until(() -> cluster.calls() > 0);
     caller.interrupt();
@@ -266,10 +258,9 @@ class KvClientRetryTest {
 
   private void failFirst(int count, Reason reason, Applied applied) {
     AtomicInteger calls = new AtomicInteger();
-    cluster.script(
-        (node, call) ->
-            calls.incrementAndGet() > count
-                ? null
-                : FakeCluster.error(KvErrors.detail(reason, applied, "scripted " + reason)));
+    cluster.script((node, call) ->
+        calls.incrementAndGet() > count
+            ? null
+            : FakeCluster.error(KvErrors.detail(reason, applied, "scripted " + reason)));
   }
 }

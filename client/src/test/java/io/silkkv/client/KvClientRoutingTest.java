@@ -159,11 +159,10 @@ class KvClientRoutingTest {
       cluster.put("a" + i, "v" + i);
       keys.add(bytes("a" + i));
     }
-    cluster.script(
-        (node, call) ->
-            call.getBatchGet().getKeysCount() <= 9
-                ? null
-                : FakeCluster.error(KvErrors.refused(Reason.BATCH_TOO_LARGE, "too many values")));
+    cluster.script((node, call) ->
+        call.getBatchGet().getKeysCount() <= 9
+            ? null
+            : FakeCluster.error(KvErrors.refused(Reason.BATCH_TOO_LARGE, "too many values")));
 
     var found = client.batchGet(keys);
 
@@ -183,11 +182,10 @@ class KvClientRoutingTest {
       cluster.put(key, "v" + i);
       keys.add(bytes(key));
     }
-    cluster.script(
-        (node, call) ->
-            Limits.DEFAULT.check(call.getBatchGet()) == null
-                ? null
-                : FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "too large")));
+    cluster.script((node, call) ->
+        Limits.DEFAULT.check(call.getBatchGet()) == null
+            ? null
+            : FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "too large")));
 
     try (KvClient small =
         cluster.client().maxInFlightBytes(8 << 20).deadline(Duration.ofMinutes(2)).build()) {
@@ -201,11 +199,10 @@ class KvClientRoutingTest {
 
   @Test
   void oneFailedPartFailsABatchGet() {
-    cluster.script(
-        (node, call) ->
-            call.getBatchGet().getKeys(0).toStringUtf8().equals("z")
-                ? FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "no z"))
-                : null);
+    cluster.script((node, call) ->
+        call.getBatchGet().getKeys(0).toStringUtf8().equals("z")
+            ? FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "no z"))
+            : null);
     assertThatThrownBy(() -> client.batchGet(List.of(bytes("a"), bytes("z"))))
         .isInstanceOf(KvException.InvalidRequest.class)
         .hasMessage("no z");
@@ -304,11 +301,10 @@ class KvClientRoutingTest {
       FakeNode next = cluster.node(old.id().equals("n1") ? "n2" : "n1");
       cluster.forwarding(true);
       cluster.lead("a", next.id());
-      cluster.script(
-          (node, call) ->
-              StreamReply.newBuilder()
-                  .setGet(GetResponse.getDefaultInstance())
-                  .setLeaderNodeId(node.equals(old) ? next.id() : ""));
+      cluster.script((node, call) ->
+          StreamReply.newBuilder()
+              .setGet(GetResponse.getDefaultInstance())
+              .setLeaderNodeId(node.equals(old) ? next.id() : ""));
       assertThat(stopped.get("a")).isEmpty();
       long atOld = old.calls();
 
@@ -326,13 +322,12 @@ class KvClientRoutingTest {
       String next = old.id().equals("n1") ? "n2" : "n1";
       List<String> seen = new CopyOnWriteArrayList<>();
       cluster.forwarding(true);
-      cluster.script(
-          (node, call) -> {
-            seen.add(node.id() + " " + call.getGet().getHeader().getRedirect());
-            return node.equals(old)
-                ? FakeCluster.error(KvErrors.notLeader(2, next)).setLeaderNodeId(next)
-                : null;
-          });
+      cluster.script((node, call) -> {
+        seen.add(node.id() + " " + call.getGet().getHeader().getRedirect());
+        return node.equals(old)
+            ? FakeCluster.error(KvErrors.notLeader(2, next)).setLeaderNodeId(next)
+            : null;
+      });
       long asked = mapRequests();
 
       assertThat(stopped.get("a")).isPresent();
@@ -351,12 +346,11 @@ class KvClientRoutingTest {
       FakeNode old = cluster.leaderOf("a");
       FakeNode next = cluster.node(old.id().equals("n1") ? "n2" : "n1");
       cluster.forwarding(true);
-      cluster.script(
-          (node, call) -> {
-            cluster.script((anyNode, anyCall) -> null);
-            cluster.lead("a", next.id());
-            return FakeCluster.error(KvErrors.retryLater(Reason.NO_LEADER, 1, "handing over"));
-          });
+      cluster.script((node, call) -> {
+        cluster.script((anyNode, anyCall) -> null);
+        cluster.lead("a", next.id());
+        return FakeCluster.error(KvErrors.retryLater(Reason.NO_LEADER, 1, "handing over"));
+      });
       long before = next.calls();
       while (next.calls() == before) {
         stopped.put("a", "2");

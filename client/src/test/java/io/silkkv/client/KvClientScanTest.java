@@ -261,15 +261,14 @@ class KvClientScanTest {
   @Test
   void emptyPagesThatMoveOnAreFollowed() {
     AtomicInteger calls = new AtomicInteger();
-    cluster.script(
-        (node, call) ->
-            calls.incrementAndGet() > 1
-                ? null
-                : StreamReply.newBuilder()
-                    .setScan(
-                        ScanPage.newBuilder()
-                            .setMore(true)
-                            .setResumeKey(ByteString.copyFromUtf8("a2"))));
+    cluster.script((node, call) ->
+        calls.incrementAndGet() > 1
+            ? null
+            : StreamReply.newBuilder()
+                .setScan(
+                    ScanPage.newBuilder()
+                        .setMore(true)
+                        .setResumeKey(ByteString.copyFromUtf8("a2"))));
     assertThat(scan(ScanOptions.all())).isEqualTo(keys.subList(1, keys.size()));
   }
 
@@ -285,9 +284,8 @@ class KvClientScanTest {
 
   @Test
   void aFailedPageFailsTheIterator() {
-    cluster.script(
-        (node, call) ->
-            FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "no such scan")));
+    cluster.script((node, call) ->
+        FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "no such scan")));
     KvScan scan = client.scan(ScanOptions.all());
     assertThatThrownBy(scan::hasNext)
         .isInstanceOf(KvException.InvalidRequest.class)

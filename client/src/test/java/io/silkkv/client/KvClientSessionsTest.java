@@ -54,15 +54,14 @@ class KvClientSessionsTest {
     cluster.shareOneGroup();
     client.put("i", "1");
     AtomicBoolean merged = new AtomicBoolean();
-    cluster.script(
-        (node, call) -> {
-          if (merged.getAndSet(true)) {
-            return null;
-          }
-          cluster.execute(node, call);
-          cluster.merge("h");
-          return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
-        });
+    cluster.script((node, call) -> {
+      if (merged.getAndSet(true)) {
+        return null;
+      }
+      cluster.execute(node, call);
+      cluster.merge("h");
+      return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
+    });
     client.put("a", "1");
 
     assertThat(cluster.applied()).isEqualTo(2);
@@ -88,11 +87,10 @@ class KvClientSessionsTest {
   @Test
   void aWriteInFlightFailsAndUnsettlesTheClose() throws Exception {
     CountDownLatch arrived = new CountDownLatch(1);
-    cluster.script(
-        (node, call) -> {
-          arrived.countDown();
-          return FakeCluster.NO_REPLY;
-        });
+    cluster.script((node, call) -> {
+      arrived.countDown();
+      return FakeCluster.NO_REPLY;
+    });
     CompletableFuture<?> write = client.async().put("a", "1");
     arrived.await();
     client.close();
@@ -109,11 +107,10 @@ class KvClientSessionsTest {
   @Test
   void aNodeThatKnowsNoCloseIsAskedOnce() {
     AtomicInteger asked = new AtomicInteger();
-    cluster.closeScript(
-        (node, call) -> {
-          asked.incrementAndGet();
-          return FakeCluster.error(Limits.DEFAULT.check(call.getWrite()));
-        });
+    cluster.closeScript((node, call) -> {
+      asked.incrementAndGet();
+      return FakeCluster.error(Limits.DEFAULT.check(call.getWrite()));
+    });
     client.put("a", "1");
     client.close();
     awaitDisconnected();
@@ -131,11 +128,10 @@ class KvClientSessionsTest {
 
   private void putAfterOneFailure(Applied applied) {
     AtomicBoolean failed = new AtomicBoolean();
-    cluster.script(
-        (node, call) ->
-            failed.getAndSet(true)
-                ? null
-                : FakeCluster.error(KvErrors.detail(Reason.NO_LEADER, applied, "no leader")));
+    cluster.script((node, call) ->
+        failed.getAndSet(true)
+            ? null
+            : FakeCluster.error(KvErrors.detail(Reason.NO_LEADER, applied, "no leader")));
     client.put("a", "1");
   }
 

@@ -62,27 +62,25 @@ class KvClientSlowLinkTest {
   void aNodeThatFallsSilentWithinAReplyIsGivenUpAfterAnAttempt() throws Exception {
     AtomicLong passed = new AtomicLong();
     CountDownLatch stalled = new CountDownLatch(1);
-    link.pace(
-        bytes -> {
-          if (passed.addAndGet(bytes) > 100_000) {
-            link.pace(none -> {});
-            stalled.countDown();
-            new CountDownLatch(1).await();
-          }
-          carry(bytes);
-        });
+    link.pace(bytes -> {
+      if (passed.addAndGet(bytes) > 100_000) {
+        link.pace(none -> {});
+        stalled.countDown();
+        new CountDownLatch(1).await();
+      }
+      carry(bytes);
+    });
     var large = client.async().get("large");
     stalled.await();
 
     long silentSince = now.get();
     Awaitility.await()
         .pollInterval(Duration.ofMillis(50))
-        .until(
-            () -> {
-              // Bytes that the client reads late count as later ones.
-              now.addAndGet(TimeUnit.MILLISECONDS.toNanos(now.get() - silentSince < 3e9 ? 200 : 0));
-              return large.isDone();
-            });
+        .until(() -> {
+          // Bytes that the client reads late count as later ones.
+          now.addAndGet(TimeUnit.MILLISECONDS.toNanos(now.get() - silentSince < 3e9 ? 200 : 0));
+          return large.isDone();
+        });
 
     assertThat(large.join().orElseThrow().valueText()).isEqualTo(LARGE);
     assertThat(cluster.node("n1").opened()).isEqualTo(2);

@@ -152,12 +152,11 @@ class KvClientSlowNodeTest {
   }
 
   private long lookUpsInThreeSecondsOfExpiringPuts(Runnable served) {
-    cluster.script(
-        (node, call) ->
-            call.getWrite().getMutationsList().stream()
-                    .anyMatch(change -> change.getPut().getKey().toStringUtf8().startsWith("slow"))
-                ? FakeCluster.NO_REPLY
-                : null);
+    cluster.script((node, call) ->
+        call.getWrite().getMutationsList().stream()
+                .anyMatch(change -> change.getPut().getKey().toStringUtf8().startsWith("slow"))
+            ? FakeCluster.NO_REPLY
+            : null);
     KvClient hasty = client.withDeadline(Duration.ofMillis(100));
     long before = lookUps();
     for (int round = 0; round < 30; round++) {
@@ -175,11 +174,10 @@ class KvClientSlowNodeTest {
 
   @Test
   void aCallInFlightFollowsTheLeadershipBeforeItsTimeoutAndIsAppliedOnce() {
-    cluster.script(
-        (node, call) -> {
-          var reply = cluster.execute(node, call);
-          return node.equals(leader) ? FakeCluster.NO_REPLY : reply;
-        });
+    cluster.script((node, call) -> {
+      var reply = cluster.execute(node, call);
+      return node.equals(leader) ? FakeCluster.NO_REPLY : reply;
+    });
     CompletableFuture<?> put = putAtLeader(client, "a");
     cluster.lead("a", "n3");
     pass(250);

@@ -38,15 +38,13 @@ class KvClientSnapshotScanTest {
   @BeforeEach
   void script() {
     client.put("x", "1");
-    cluster.script(
-        (node, call) -> {
-          if (call.hasReleaseView()) {
-            released.put(call.getReleaseView().getView().getId(), node.id());
-            return StreamReply.newBuilder()
-                .setReleaseView(ReleaseViewResponse.getDefaultInstance());
-          }
-          return call.hasScan() ? answer(node.id(), call) : null;
-        });
+    cluster.script((node, call) -> {
+      if (call.hasReleaseView()) {
+        released.put(call.getReleaseView().getView().getId(), node.id());
+        return StreamReply.newBuilder().setReleaseView(ReleaseViewResponse.getDefaultInstance());
+      }
+      return call.hasScan() ? answer(node.id(), call) : null;
+    });
   }
 
   @AfterEach

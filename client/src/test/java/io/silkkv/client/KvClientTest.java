@@ -148,13 +148,12 @@ class KvClientTest {
 
   @Test
   void aWriteIsAppliedOnceThoughASplitSpreadsItsKeysBeforeItsRetry() {
-    cluster.script(
-        (node, call) -> {
-          cluster.script((n, c) -> null);
-          cluster.execute(node, call);
-          cluster.split("b");
-          return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
-        });
+    cluster.script((node, call) -> {
+      cluster.script((n, c) -> null);
+      cluster.execute(node, call);
+      cluster.split("b");
+      return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
+    });
 
     WriteResult result = client.write(KvBatch.create().increment("c", 1).increment("a", 1));
 

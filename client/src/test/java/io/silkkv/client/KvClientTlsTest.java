@@ -140,10 +140,9 @@ class KvClientTlsTest {
 
   @Test
   void aMissingRightIsNotRetried() {
-    cluster.script(
-        (node, call) ->
-            StreamReply.newBuilder()
-                .setError(KvErrors.refused(Reason.PERMISSION_DENIED, "may not write")));
+    cluster.script((node, call) ->
+        StreamReply.newBuilder()
+            .setError(KvErrors.refused(Reason.PERMISSION_DENIED, "may not write")));
     assertDenied(cluster.client(() -> 0), ErrorReason.PERMISSION_DENIED, "may not write");
     assertThat(cluster.leaderOf("a").calls()).isOne();
   }

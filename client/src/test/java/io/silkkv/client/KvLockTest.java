@@ -116,23 +116,21 @@ class KvLockTest {
   /** The first one succeeds after so long, the others never. */
   private void delayRenewals(long millis) {
     AtomicBoolean first = new AtomicBoolean(true);
-    cluster.script(
-        (node, call) -> {
-          if (!first.getAndSet(false)) {
-            return FakeCluster.NO_REPLY;
-          }
-          pass(millis);
-          return null;
-        });
+    cluster.script((node, call) -> {
+      if (!first.getAndSet(false)) {
+        return FakeCluster.NO_REPLY;
+      }
+      pass(millis);
+      return null;
+    });
   }
 
   @Test
   void aLockThatRanOutOnItsWayIsNotHandedOver() {
-    cluster.script(
-        (node, call) -> {
-          pass(270);
-          return null;
-        });
+    cluster.script((node, call) -> {
+      pass(270);
+      return null;
+    });
 
     assertThatThrownBy(() -> client.tryLock(LOCK, Duration.ZERO))
         .isInstanceOf(KvException.DeadlineExceeded.class)
@@ -142,13 +140,12 @@ class KvLockTest {
 
   @Test
   void aTryWithAnUnknownOutcomeLeavesNoLockBehind() {
-    cluster.script(
-        (node, call) -> {
-          cluster.script((n, c) -> null);
-          cluster.execute(node, call);
-          pass(5000);
-          return FakeCluster.NO_REPLY;
-        });
+    cluster.script((node, call) -> {
+      cluster.script((n, c) -> null);
+      cluster.execute(node, call);
+      pass(5000);
+      return FakeCluster.NO_REPLY;
+    });
 
     KvLock lock = client.lock(LOCK);
 
@@ -204,9 +201,8 @@ class KvLockTest {
 
   @Test
   void noTtlRunsWhileItsWriteWaitsInTheBackground() {
-    cluster.script(
-        (node, call) ->
-            call.getWrite().getHeader().getBackground() ? refusal(Reason.UNSUPPORTED) : null);
+    cluster.script((node, call) ->
+        call.getWrite().getHeader().getBackground() ? refusal(Reason.UNSUPPORTED) : null);
     try (KvClient batch =
         cluster.client(cluster.withUsualTimeouts().background(true), nanos::get)) {
       assertThat(batch.lock(LOCK).isHeld()).isTrue();
@@ -225,13 +221,12 @@ class KvLockTest {
 
   @Test
   void aWaiterDeletesItsOrphanAfterAnOutage() {
-    cluster.script(
-        (node, call) -> {
-          refuseNext(5, Reason.NO_LEADER);
-          cluster.execute(node, call);
-          pass(5000);
-          return FakeCluster.NO_REPLY;
-        });
+    cluster.script((node, call) -> {
+      refuseNext(5, Reason.NO_LEADER);
+      cluster.execute(node, call);
+      pass(5000);
+      return FakeCluster.NO_REPLY;
+    });
 
     assertThat(client.lock(LOCK).token()).as("after the orphan and its delete").isEqualTo(3);
   }
@@ -400,13 +395,12 @@ class KvLockTest {
   void aLeaseDeletesAKeyWhoseRenewalIsUnderWay() {
     EphemeralKey key = client.lease(TTL).put("member", "up");
     CompletableFuture<CompletableFuture<Boolean>> released = new CompletableFuture<>();
-    cluster.script(
-        (node, call) -> {
-          if (isUrgentRenewal(call)) {
-            released.complete(key.releaseInternally());
-          }
-          return null;
-        });
+    cluster.script((node, call) -> {
+      if (isUrgentRenewal(call)) {
+        released.complete(key.releaseInternally());
+      }
+      return null;
+    });
 
     pass(100);
 
@@ -417,11 +411,10 @@ class KvLockTest {
   @Test
   void aLeaseWorksInAClusterWithoutVersions() {
     ErrorDetail none = KvErrors.badField(Reason.INVALID_ARGUMENT, "conditions", "no versions");
-    cluster.script(
-        (node, call) ->
-            call.getWrite().getConditionsList().stream().anyMatch(Condition::hasVersionEquals)
-                ? FakeCluster.error(none)
-                : null);
+    cluster.script((node, call) ->
+        call.getWrite().getConditionsList().stream().anyMatch(Condition::hasVersionEquals)
+            ? FakeCluster.error(none)
+            : null);
 
     assertThat(client.lease(TTL).put("brief", "up").release().join()).isTrue();
     try (KvLease lease = client.lease(TTL)) {

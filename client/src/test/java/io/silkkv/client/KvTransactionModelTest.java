@@ -119,21 +119,20 @@ class KvTransactionModelTest {
   private int transact(List<Step> steps, int rivalAfter, Runnable rival) {
     AtomicInteger runs = new AtomicInteger();
     List<Object> results =
-        client.transact(
-            tx -> {
-              boolean first = runs.incrementAndGet() == 1;
-              // A run that has written nothing would be repeated on a view.
-              tx.deleteRange("A", "B");
-              List<Object> seen = new ArrayList<>();
-              for (Step step : steps) {
-                seen.add(step.real().apply(tx));
-                if (first && seen.size() == Math.max(1, rivalAfter)) {
-                  rival.run();
-                }
-              }
+        client.transact(tx -> {
+          boolean first = runs.incrementAndGet() == 1;
+          // A run that has written nothing would be repeated on a view.
+          tx.deleteRange("A", "B");
+          List<Object> seen = new ArrayList<>();
+          for (Step step : steps) {
+            seen.add(step.real().apply(tx));
+            if (first && seen.size() == Math.max(1, rivalAfter)) {
+              rival.run();
+            }
+          }
 
-              return seen;
-            });
+          return seen;
+        });
     Model model = new Model(stored);
     assertThat(results)
         .as(names(steps))

@@ -69,13 +69,12 @@ class KvTransactionTest {
 
   @Test
   void aCommitAppliesOnceThoughItsAnswerIsLostAndItsHomeSplits() {
-    cluster.script(
-        (node, call) -> {
-          cluster.script((n, c) -> null);
-          cluster.execute(node, call);
-          cluster.split("p");
-          return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
-        });
+    cluster.script((node, call) -> {
+      cluster.script((n, c) -> null);
+      cluster.execute(node, call);
+      cluster.split("p");
+      return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
+    });
 
     assertThat(client.commit(KvBatch.create().ifAbsent("a").put("z", "1").put("a", "2")).applied())
         .isTrue();
@@ -90,15 +89,14 @@ class KvTransactionTest {
   @Test
   void aCommitInDoubtIsFencedAtItsHomeBeforeALaterWriteToAnyOfItsKeys() {
     List<StreamCall> held = new CopyOnWriteArrayList<>();
-    cluster.script(
-        (node, call) -> {
-          if (!call.hasCommit()) {
-            return null;
-          }
-          held.add(call);
-          nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
-          return FakeCluster.NO_REPLY;
-        });
+    cluster.script((node, call) -> {
+      if (!call.hasCommit()) {
+        return null;
+      }
+      held.add(call);
+      nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
+      return FakeCluster.NO_REPLY;
+    });
     var doubtful = client.async().commit(KvBatch.create().put("z", "early").put("a", "early"));
     assertThatThrownBy(doubtful::join).hasMessageContaining("may have been applied");
 
@@ -194,19 +192,18 @@ class KvTransactionTest {
   @ParameterizedTest
   @EnumSource
   void anExceptionCountsOnlyIfItsReadsHeldAndWritesNothing(Way way) {
-    assertThatThrownBy(
-            () ->
-                way.transact(
-                    client,
-                    tx -> {
-                      int first = number(tx.get("a"));
-                      if (runs.incrementAndGet() == 1) {
-                        cluster.put("a", "1");
-                        cluster.put("z", "1");
-                      }
-                      tx.put("b", "written");
-                      throw new IllegalArgumentException(first + " and " + number(tx.get("z")));
-                    }))
+    assertThatThrownBy(() ->
+            way.transact(
+                client,
+                tx -> {
+                  int first = number(tx.get("a"));
+                  if (runs.incrementAndGet() == 1) {
+                    cluster.put("a", "1");
+                    cluster.put("z", "1");
+                  }
+                  tx.put("b", "written");
+                  throw new IllegalArgumentException(first + " and " + number(tx.get("z")));
+                }))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("1 and 1");
     assertThat(cluster.applied()).isZero();
@@ -227,11 +224,10 @@ class KvTransactionTest {
         .isInstanceOfSatisfying(
             KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isFalse());
 
-    cluster.script(
-        (node, call) ->
-            call.hasCommit()
-                ? FakeCluster.error(KvErrors.detail(Reason.DISK_FULL, Applied.MAYBE, "full"))
-                : null);
+    cluster.script((node, call) ->
+        call.hasCommit()
+            ? FakeCluster.error(KvErrors.detail(Reason.DISK_FULL, Applied.MAYBE, "full"))
+            : null);
     assertThatThrownBy(() -> way.transact(client, function))
         .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.maybeApplied()).isTrue());
     assertThat(runs).hasValue(4);
@@ -291,16 +287,15 @@ class KvTransactionTest {
     cluster.put("a/2", "2");
     ScanOptions range = ScanOptions.prefix("a/");
 
-    client.transact(
-        tx -> {
-          List<KvEntry> first = tx.scan(range);
-          cluster.expire("a/1");
-          cluster.put("a/3", "3");
-          assertThat(tx.scan(range)).hasSize(2).isEqualTo(first);
-          assertThat(tx.countAsync(range.reversed()).join()).isEqualTo(2);
-          assertThat(tx.get("a/3")).isEmpty();
-          return null;
-        });
+    client.transact(tx -> {
+      List<KvEntry> first = tx.scan(range);
+      cluster.expire("a/1");
+      cluster.put("a/3", "3");
+      assertThat(tx.scan(range)).hasSize(2).isEqualTo(first);
+      assertThat(tx.countAsync(range.reversed()).join()).isEqualTo(2);
+      assertThat(tx.get("a/3")).isEmpty();
+      return null;
+    });
 
     assertThat(cluster.calls()).isEqualTo(1);
   }
@@ -310,20 +305,19 @@ class KvTransactionTest {
     cluster.put("a/1", "1");
     CountDownLatch gate = new CountDownLatch(1);
 
-    client.transact(
-        tx -> {
-          tx.put("a/2", "2");
-          cluster.leaderOf("a/1").gate(gate);
-          var earlier = tx.scanAsync(ScanOptions.prefix("a/"));
-          tx.put("a/0", "0");
-          tx.delete("a/2");
-          gate.countDown();
-          assertThat(earlier.join()).map(KvEntry::valueText).containsExactly("1", "2");
-          assertThat(tx.scan(ScanOptions.prefix("a/")))
-              .map(KvEntry::valueText)
-              .containsExactly("0", "1");
-          return null;
-        });
+    client.transact(tx -> {
+      tx.put("a/2", "2");
+      cluster.leaderOf("a/1").gate(gate);
+      var earlier = tx.scanAsync(ScanOptions.prefix("a/"));
+      tx.put("a/0", "0");
+      tx.delete("a/2");
+      gate.countDown();
+      assertThat(earlier.join()).map(KvEntry::valueText).containsExactly("1", "2");
+      assertThat(tx.scan(ScanOptions.prefix("a/")))
+          .map(KvEntry::valueText)
+          .containsExactly("0", "1");
+      return null;
+    });
   }
 
   @ParameterizedTest
@@ -338,17 +332,16 @@ class KvTransactionTest {
     IntStream.range(0, keys).forEach(i -> cluster.put(prefix + (50_000 + i), "v"));
     ScanOptions range = ScanOptions.prefix(prefix).limit(1);
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    return client.transact(
-        tx -> {
-          long before = threads.getCurrentThreadAllocatedBytes();
-          for (int i = 0; i < keys; i++) {
-            String key = tx.scan(reverse ? range.reversed() : range).get(0).keyText();
-            assertThat(key.equals(prefix + (50_000 + (reverse ? keys - 1 - i : i)))).isTrue();
-            tx.delete(key);
-            tx.put(prefix + ((reverse ? 10_000 : 90_000) + i), "v");
-          }
-          return (threads.getCurrentThreadAllocatedBytes() - before) / keys;
-        });
+    return client.transact(tx -> {
+      long before = threads.getCurrentThreadAllocatedBytes();
+      for (int i = 0; i < keys; i++) {
+        String key = tx.scan(reverse ? range.reversed() : range).get(0).keyText();
+        assertThat(key.equals(prefix + (50_000 + (reverse ? keys - 1 - i : i)))).isTrue();
+        tx.delete(key);
+        tx.put(prefix + ((reverse ? 10_000 : 90_000) + i), "v");
+      }
+      return (threads.getCurrentThreadAllocatedBytes() - before) / keys;
+    });
   }
 
   @Test
@@ -362,12 +355,11 @@ class KvTransactionTest {
     var counted =
         client
             .async()
-            .transact(
-                tx -> {
-                  long count = tx.count(ScanOptions.prefix("a/"));
-                  tx.put("z", "" + count);
-                  return CompletableFuture.completedFuture(count);
-                });
+            .transact(tx -> {
+              long count = tx.count(ScanOptions.prefix("a/"));
+              tx.put("z", "" + count);
+              return CompletableFuture.completedFuture(count);
+            });
     // It follows the commit on the connection, unless that waits.
     assertThat(client.get("z")).isEmpty();
     FakeNode leader = cluster.leaderOf("a/1");

@@ -84,14 +84,13 @@ class KvViewTest {
   void aRunWhoseViewOrNodeIsGoneDoesNotCountEvenIfItCatchesThat() {
     failing.putAll(Map.of(1L, Reason.VIEW_EXPIRED, 2L, Reason.UNAVAILABLE));
     String found =
-        client.read(
-            view -> {
-              try {
-                return view.get("a").orElseThrow().valueText();
-              } catch (KvException swallowed) {
-                return "nothing";
-              }
-            });
+        client.read(view -> {
+          try {
+            return view.get("a").orElseThrow().valueText();
+          } catch (KvException swallowed) {
+            return "nothing";
+          }
+        });
 
     assertThat(found).isEqualTo("3");
     assertThat(previous).containsExactly(0L, 1L, 2L);
@@ -111,13 +110,12 @@ class KvViewTest {
   @Test
   void aViewReadsMoreKeysThanAMessageHolds() {
     List<byte[]> keys = Collections.nCopies(600, new byte[Limits.MAX_KEY_BYTES]);
-    cluster.script(
-        (node, call) ->
-            !call.hasBatchGet()
-                ? answer(node.id(), call)
-                : Limits.DEFAULT.check(call.getBatchGet()) != null
-                    ? FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "too large"))
-                    : values(call.getBatchGet().getKeysCount(), 1));
+    cluster.script((node, call) ->
+        !call.hasBatchGet()
+            ? answer(node.id(), call)
+            : Limits.DEFAULT.check(call.getBatchGet()) != null
+                ? FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "too large"))
+                : values(call.getBatchGet().getKeysCount(), 1));
     KvClient patient = client.withDeadline(Duration.ofMinutes(2));
 
     assertThat(patient.<Integer>read(view -> view.batchGet(keys).size())).isEqualTo(600);
@@ -140,12 +138,10 @@ class KvViewTest {
 
   @Test
   void anExceptionOfTheFunctionEndsTheCallAndTheView() {
-    assertThatThrownBy(
-            () ->
-                client.read(
-                    view -> {
-                      throw new ArithmeticException("of " + view.batchGet("a", "b", "c").size());
-                    }))
+    assertThatThrownBy(() ->
+            client.read(view -> {
+              throw new ArithmeticException("of " + view.batchGet("a", "b", "c").size());
+            }))
         .hasMessage("of 3");
     Awaitility.await().until(() -> released.equals(List.of(1L)));
 
@@ -155,15 +151,12 @@ class KvViewTest {
 
   @Test
   void nodesOfTheReleaseBeforeAreToldFromTheirAnswers() {
-    cluster.script(
-        (node, call) ->
-            call.hasScan()
-                ? StreamReply.newBuilder()
-                    .setScan(
-                        ScanPage.newBuilder()
-                            .setMore(true)
-                            .setResumeKey(ByteString.copyFromUtf8("m")))
-                : null);
+    cluster.script((node, call) ->
+        call.hasScan()
+            ? StreamReply.newBuilder()
+                .setScan(
+                    ScanPage.newBuilder().setMore(true).setResumeKey(ByteString.copyFromUtf8("m")))
+            : null);
 
     assertThatThrownBy(() -> client.read(view -> view.get("a")))
         .hasMessageContaining("finish the rolling upgrade");

@@ -14,13 +14,12 @@ class NodeStreamsTest {
         KvClient client = cluster.client(() -> 0)) {
       client.put("small", "v");
       AtomicBoolean refused = new AtomicBoolean();
-      cluster.script(
-          (node, call) -> {
-            if (!refused.getAndSet(true)) {
-              throw new IllegalStateException("too many connections");
-            }
-            return null;
-          });
+      cluster.script((node, call) -> {
+        if (!refused.getAndSet(true)) {
+          throw new IllegalStateException("too many connections");
+        }
+        return null;
+      });
 
       client.async().put(new byte[] {1}, new byte[Limits.ALONE_BYTES]).get();
 

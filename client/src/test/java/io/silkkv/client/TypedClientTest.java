@@ -88,13 +88,12 @@ class TypedClientTest {
     TypedClient<Key, String> log = client.typed(Codec.KEY, Codec.UTF8);
     scores.put(ada, 7L);
 
-    scores.transact(
-        tx -> {
-          tx.put(grace, tx.get(ada).orElseThrow().value());
-          tx.delete(ada);
-          log.in(tx.untyped()).put(Key.of("moved", 1), "ada");
-          return true;
-        });
+    scores.transact(tx -> {
+      tx.put(grace, tx.get(ada).orElseThrow().value());
+      tx.delete(ada);
+      log.in(tx.untyped()).put(Key.of("moved", 1), "ada");
+      return true;
+    });
 
     assertThat(scores.get(ada)).isEmpty();
     assertThat(client.get(Key.of("moved", 1))).isPresent();
@@ -109,12 +108,11 @@ class TypedClientTest {
     ScanOptions range = numbers.range(-9L, 100L);
 
     var seen =
-        numbers.transact(
-            tx -> {
-              tx.put(-1L, "new");
-              tx.deleteRange(0L, 10L);
-              return tx.scan(range);
-            });
+        numbers.transact(tx -> {
+          tx.put(-1L, "new");
+          tx.deleteRange(0L, 10L);
+          return tx.scan(range);
+        });
 
     assertThat(seen).extracting(TypedEntry::key).containsExactly(-1L, 10L);
     assertThat(numbers.async().transact(tx -> tx.countAsync(range)).join()).isEqualTo(2);

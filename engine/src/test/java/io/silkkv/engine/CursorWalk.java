@@ -24,10 +24,9 @@ final class CursorWalk implements AutoCloseable {
     this.expected = new TreeMap<>(state);
     this.expected
         .keySet()
-        .removeIf(
-            key ->
-                (lower != null && key.compareTo(lower) < 0)
-                    || (upper != null && key.compareTo(upper) >= 0));
+        .removeIf(key ->
+            (lower != null && key.compareTo(lower) < 0)
+                || (upper != null && key.compareTo(upper) >= 0));
     this.cursor = view.cursor(lower, upper);
     this.keys = keys;
     assertThat(cursor.valid()).isFalse();

@@ -175,13 +175,12 @@ class EngineFailureTest {
       fixture.put("a", "1");
       fixture.rotate("").join();
       Path target = Path.of("/data/copy");
-      files.failWhen(
-          call -> {
-            if (call.operation() == Operation.LINK) {
-              fixture.engine.close();
-            }
-            return false;
-          });
+      files.failWhen(call -> {
+        if (call.operation() == Operation.LINK) {
+          fixture.engine.close();
+        }
+        return false;
+      });
       assertThatThrownBy(() -> fixture.engine.checkpoint(target))
           .isInstanceOf(EngineClosedException.class);
       assertThat(disk.exists(target)).isFalse();
@@ -200,13 +199,12 @@ class EngineFailureTest {
       fixture.jobs.runOne(JobPool.FLUSH);
       LogPosition flushed = fixture.engine.flushed();
       AtomicBoolean compacting = new AtomicBoolean();
-      files.failWhen(
-          call -> {
-            if (call.operation() == Operation.SYNC_DIRECTORY && !compacting.getAndSet(true)) {
-              fixture.jobs.runOne(JobPool.L0);
-            }
-            return compacting.get() && call.operation() == Operation.CREATE;
-          });
+      files.failWhen(call -> {
+        if (call.operation() == Operation.SYNC_DIRECTORY && !compacting.getAndSet(true)) {
+          fixture.jobs.runOne(JobPool.L0);
+        }
+        return compacting.get() && call.operation() == Operation.CREATE;
+      });
       fixture.jobs.runOne(JobPool.FLUSH);
       assertThat(compacting).isTrue();
       assertThat(fixture.engine.acceptsWrites()).isFalse();

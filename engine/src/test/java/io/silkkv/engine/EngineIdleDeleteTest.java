@@ -59,12 +59,10 @@ class EngineIdleDeleteTest {
 
   static Stream<Arguments> situations() {
     return Stream.of(Place.values())
-        .flatMap(
-            place ->
-                Stream.of(Tombstone.values())
-                    .flatMap(
-                        kind ->
-                            Stream.of(Then.values()).map(then -> Arguments.of(place, kind, then))));
+        .flatMap(place ->
+            Stream.of(Tombstone.values())
+                .flatMap(
+                    kind -> Stream.of(Then.values()).map(then -> Arguments.of(place, kind, then))));
   }
 
   @AfterEach

@@ -93,10 +93,8 @@ class EngineIngestTest {
     assertThat(fixture.engine.stats().levels().get(Levels.LAST).files()).isGreaterThan(10);
     assertThat(tables())
         .hasSize(26)
-        .allSatisfy(
-            table ->
-                assertThat(BuiltTable.read(files, table, (key, value) -> {}).entries())
-                    .isEqualTo(500));
+        .allSatisfy(table ->
+            assertThat(BuiltTable.read(files, table, (key, value) -> {}).entries()).isEqualTo(500));
     assertThat(new EngineInspector(files).verify(EngineFixture.DIRECTORY, progress -> {}))
         .isEmpty();
   }

@@ -117,20 +117,19 @@ class EngineJobsTest {
       AtomicInteger created = new AtomicInteger();
       AtomicInteger createdByOthers = new AtomicInteger();
       AtomicInteger mostGone = new AtomicInteger();
-      files.failWhen(
-          call -> {
-            if (call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst")) {
-              created.incrementAndGet();
-              // As if other threads of the pool came while this one is at work.
-              if (nested.getAndIncrement() == 0) {
-                while (fixture.jobs.runOne(JobPool.L0)) {
-                  mostGone.set(Math.max(mostGone.get(), before - files(fixture, 0)));
-                }
-                createdByOthers.set(created.get() - 1);
-              }
+      files.failWhen(call -> {
+        if (call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst")) {
+          created.incrementAndGet();
+          // As if other threads of the pool came while this one is at work.
+          if (nested.getAndIncrement() == 0) {
+            while (fixture.jobs.runOne(JobPool.L0)) {
+              mostGone.set(Math.max(mostGone.get(), before - files(fixture, 0)));
             }
-            return false;
-          });
+            createdByOthers.set(created.get() - 1);
+          }
+        }
+        return false;
+      });
       assertThat(fixture.jobs.runOne(JobPool.L0)).isTrue();
       files.heal();
       assertThat(fixture.told.failures).isEmpty();
@@ -203,18 +202,17 @@ class EngineJobsTest {
       long before = fixture.engine.stats().compactedBytes();
 
       AtomicInteger tables = new AtomicInteger();
-      files.failWhen(
-          call -> {
-            boolean begins =
-                call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
-            if (begins && tables.incrementAndGet() == 6) {
-              // For a moment, the same runs are due for an urgent job.
-              fixture.settings.change(Map.of("l0-compaction-trigger", "1"));
-              fixture.jobs.runOne(JobPool.L0);
-              fixture.settings.change(Map.of("l0-compaction-trigger", "0"));
-            }
-            return false;
-          });
+      files.failWhen(call -> {
+        boolean begins =
+            call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
+        if (begins && tables.incrementAndGet() == 6) {
+          // For a moment, the same runs are due for an urgent job.
+          fixture.settings.change(Map.of("l0-compaction-trigger", "1"));
+          fixture.jobs.runOne(JobPool.L0);
+          fixture.settings.change(Map.of("l0-compaction-trigger", "0"));
+        }
+        return false;
+      });
       fixture.jobs.runOne(JobPool.DEEP);
       files.heal();
       assertThat(fixture.engine.stats().compactedBytes()).isGreaterThan(before);
@@ -275,26 +273,25 @@ class EngineJobsTest {
       for (int round = 0; round < (replaced.get() > 0 ? 20 : 200); round++) {
         fillUntilDeepWorkIsDue(fixture);
         AtomicInteger tables = new AtomicInteger();
-        files.failWhen(
-            call -> {
-              boolean begins =
-                  call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
-              if (begins && tables.incrementAndGet() == 1) {
-                long before = fixture.engine.stats().compactions();
-                for (int i = 0; i < 3 * OPTIONS.l0CompactionTrigger(); i++) {
-                  write(fixture);
-                  while (fixture.jobs.runOne(JobPool.FLUSH) || fixture.jobs.runOne(JobPool.L0)) {
-                    // While the deep job is in the middle.
-                  }
-                }
-                while (fixture.jobs.runOne(JobPool.CLEANUP)) {
-                  // All that nobody needs.
-                }
-                replaced.addAndGet(fixture.engine.stats().compactions() - before);
-                pinned.set(Math.max(pinned.get(), fixture.engine.stats().obsoleteBytes()));
+        files.failWhen(call -> {
+          boolean begins =
+              call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
+          if (begins && tables.incrementAndGet() == 1) {
+            long before = fixture.engine.stats().compactions();
+            for (int i = 0; i < 3 * OPTIONS.l0CompactionTrigger(); i++) {
+              write(fixture);
+              while (fixture.jobs.runOne(JobPool.FLUSH) || fixture.jobs.runOne(JobPool.L0)) {
+                // While the deep job is in the middle.
               }
-              return false;
-            });
+            }
+            while (fixture.jobs.runOne(JobPool.CLEANUP)) {
+              // All that nobody needs.
+            }
+            replaced.addAndGet(fixture.engine.stats().compactions() - before);
+            pinned.set(Math.max(pinned.get(), fixture.engine.stats().obsoleteBytes()));
+          }
+          return false;
+        });
         fixture.jobs.runOne(JobPool.DEEP);
         files.heal();
       }
@@ -317,19 +314,18 @@ class EngineJobsTest {
   /** A deeper job begins its nth table when level 0 becomes due. False when it had fewer. */
   private boolean interrupt(EngineFixture fixture, int nth) {
     AtomicInteger tables = new AtomicInteger();
-    files.failWhen(
-        call -> {
-          boolean begins =
-              call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
-          if (begins && tables.incrementAndGet() == nth) {
-            for (int i = 0; i < OPTIONS.l0CompactionTrigger(); i++) {
-              write(fixture);
-              fixture.jobs.runOne(JobPool.FLUSH);
-            }
-            fixture.jobs.runOne(JobPool.L0);
-          }
-          return false;
-        });
+    files.failWhen(call -> {
+      boolean begins =
+          call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
+      if (begins && tables.incrementAndGet() == nth) {
+        for (int i = 0; i < OPTIONS.l0CompactionTrigger(); i++) {
+          write(fixture);
+          fixture.jobs.runOne(JobPool.FLUSH);
+        }
+        fixture.jobs.runOne(JobPool.L0);
+      }
+      return false;
+    });
     fixture.jobs.runOne(JobPool.DEEP);
     files.heal();
     return tables.get() >= nth;

@@ -67,17 +67,16 @@ class EngineLockTest {
         }
         fixture.rotate("round " + round);
         AtomicInteger calls = new AtomicInteger();
-        files.failWhen(
-            call -> {
-              HeldLocks.ofThisThread()
-                  .forEach(lock -> locked.add(call + " is made while " + lock + " is held"));
-              // What the client writes is more work for the jobs: it has to end.
-              if (SLOW.contains(call.operation()) && calls.incrementAndGet() < MAX_CALLS) {
-                held.add(call);
-                workAsClient(client, fixture, call);
-              }
-              return false;
-            });
+        files.failWhen(call -> {
+          HeldLocks.ofThisThread()
+              .forEach(lock -> locked.add(call + " is made while " + lock + " is held"));
+          // What the client writes is more work for the jobs: it has to end.
+          if (SLOW.contains(call.operation()) && calls.incrementAndGet() < MAX_CALLS) {
+            held.add(call);
+            workAsClient(client, fixture, call);
+          }
+          return false;
+        });
         fixture.jobs.runAll();
         files.heal();
       }
@@ -113,12 +112,11 @@ class EngineLockTest {
   @Test
   void openingClosingAndACheckpointHoldNoLockOverACall() {
     List<String> locked = new ArrayList<>();
-    files.failWhen(
-        call -> {
-          HeldLocks.ofThisThread()
-              .forEach(lock -> locked.add(call + " is made while " + lock + " is held"));
-          return false;
-        });
+    files.failWhen(call -> {
+      HeldLocks.ofThisThread()
+          .forEach(lock -> locked.add(call + " is made while " + lock + " is held"));
+      return false;
+    });
     try (EngineFixture fixture = new EngineFixture(files, EngineFixture.TINY)) {
       for (int i = 0; i < 300; i++) {
         fixture.put("key" + i % 100, "x".repeat(100));
@@ -137,26 +135,25 @@ class EngineLockTest {
   /** All that a client or the log can ask for, from another thread than the one in the call. */
   private static void workAsClient(ExecutorService client, EngineFixture fixture, Call call) {
     var done =
-        client.submit(
-            () -> {
-              fixture.put("client", String.valueOf(call.number()));
-              assertThat(fixture.get("client")).isEqualTo(String.valueOf(call.number()));
-              fixture.engine.getAll(List.of(Slice.utf8("key1"), Slice.utf8("key2")));
-              fixture.engine.probe(Slice.utf8("key3"));
-              try (ReadView view = fixture.engine.view();
-                  Cursor cursor = view.cursor(null, null)) {
-                cursor.first();
-                cursor.next();
-              }
-              if (fixture.engine.wantsRotation() || call.number() % 50 == 0) {
-                fixture.rotate("by a client");
-              }
-              fixture.engine.acceptsWrites();
-              fixture.engine.flushed();
-              fixture.engine.attachment();
-              fixture.engine.stats();
-              fixture.resources.ticker().tick();
-            });
+        client.submit(() -> {
+          fixture.put("client", String.valueOf(call.number()));
+          assertThat(fixture.get("client")).isEqualTo(String.valueOf(call.number()));
+          fixture.engine.getAll(List.of(Slice.utf8("key1"), Slice.utf8("key2")));
+          fixture.engine.probe(Slice.utf8("key3"));
+          try (ReadView view = fixture.engine.view();
+              Cursor cursor = view.cursor(null, null)) {
+            cursor.first();
+            cursor.next();
+          }
+          if (fixture.engine.wantsRotation() || call.number() % 50 == 0) {
+            fixture.rotate("by a client");
+          }
+          fixture.engine.acceptsWrites();
+          fixture.engine.flushed();
+          fixture.engine.attachment();
+          fixture.engine.stats();
+          fixture.resources.ticker().tick();
+        });
     try {
       // Far longer than any of it takes: only a lock that is held can use it up.
       done.get();

@@ -175,10 +175,8 @@ class EngineMemoryTest {
 
   @Test
   void budgetThatALargeWriteCouldExhaustIsRefused() {
-    assertThatThrownBy(
-            () ->
-                EngineResources.create(
-                    new MemFileSystem(), 7 << 20, 1 << 20, now::getAndIncrement, 1))
+    assertThatThrownBy(() ->
+            EngineResources.create(new MemFileSystem(), 7 << 20, 1 << 20, now::getAndIncrement, 1))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(String.valueOf(7 << 20))
         .hasMessageContaining(String.valueOf(8 << 20));

@@ -20,12 +20,11 @@ class EngineOptionsTest {
 
   @Test
   void stopMustBeBehindTheTrigger() {
-    assertThatThrownBy(
-            () ->
-                EngineOptions.DEFAULTS.toBuilder()
-                    .set(EngineOption.L0_COMPACTION_TRIGGER, 8)
-                    .set(EngineOption.L0_STOP_WRITES, 8)
-                    .build())
+    assertThatThrownBy(() ->
+            EngineOptions.DEFAULTS.toBuilder()
+                .set(EngineOption.L0_COMPACTION_TRIGGER, 8)
+                .set(EngineOption.L0_STOP_WRITES, 8)
+                .build())
         .hasMessageContaining("l0-stop-writes must be more than l0-compaction-trigger, not 8");
   }
 

@@ -124,20 +124,19 @@ class EnginePacingTest {
       }
       List<Integer> tables = new ArrayList<>();
       AtomicBoolean held = new AtomicBoolean();
-      files.failWhen(
-          call -> {
-            if (call.operation() == Operation.CREATE && !held.getAndSet(true)) {
-              for (int i = 0; i < 20; i++) {
-                flush(fixture);
-              }
-              assertThat(fixture.engine.acceptsWrites()).isTrue();
-              assertThat(rateSoon(fixture)).isEqualTo(WriteRate.UNLIMITED);
-              tables.add(fixture.engine.stats().levels().get(0).files());
-              fixture.jobs.runOne(JobPool.L0);
-              tables.add(fixture.engine.stats().levels().get(0).files());
-            }
-            return false;
-          });
+      files.failWhen(call -> {
+        if (call.operation() == Operation.CREATE && !held.getAndSet(true)) {
+          for (int i = 0; i < 20; i++) {
+            flush(fixture);
+          }
+          assertThat(fixture.engine.acceptsWrites()).isTrue();
+          assertThat(rateSoon(fixture)).isEqualTo(WriteRate.UNLIMITED);
+          tables.add(fixture.engine.stats().levels().get(0).files());
+          fixture.jobs.runOne(JobPool.L0);
+          tables.add(fixture.engine.stats().levels().get(0).files());
+        }
+        return false;
+      });
 
       fixture.jobs.runOne(JobPool.BACKLOG);
 

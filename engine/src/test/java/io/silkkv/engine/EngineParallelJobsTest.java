@@ -86,15 +86,14 @@ class EngineParallelJobsTest {
   private int mostAtATime(EngineFixture fixture, JobPool pool) {
     AtomicInteger writing = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
-    files.failWhen(
-        call -> {
-          if (call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst")) {
-            most.accumulateAndGet(writing.incrementAndGet(), Math::max);
-            fixture.jobs.runOne(pool);
-            writing.decrementAndGet();
-          }
-          return false;
-        });
+    files.failWhen(call -> {
+      if (call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst")) {
+        most.accumulateAndGet(writing.incrementAndGet(), Math::max);
+        fixture.jobs.runOne(pool);
+        writing.decrementAndGet();
+      }
+      return false;
+    });
     fixture.jobs.runOne(pool);
     files.heal();
     assertThat(fixture.told.failures).isEmpty();

@@ -88,15 +88,14 @@ class EngineRunsTest {
     /** Level 0 comes while a deeper job begins its nth table. */
     void runInterrupted(int nth) {
       AtomicInteger tables = new AtomicInteger();
-      files.failWhen(
-          call -> {
-            boolean begins =
-                call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
-            if (begins && tables.incrementAndGet() == nth) {
-              runUrgent();
-            }
-            return false;
-          });
+      files.failWhen(call -> {
+        boolean begins =
+            call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
+        if (begins && tables.incrementAndGet() == nth) {
+          runUrgent();
+        }
+        return false;
+      });
       fixture.jobs.runOne(JobPool.DEEP);
       files.heal();
     }

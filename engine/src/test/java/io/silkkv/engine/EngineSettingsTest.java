@@ -44,11 +44,11 @@ class EngineSettingsTest {
       delimiter = '|',
       textBlock =
           """
-      compression       | none, LZ4,zstd | none,lz4,zstd
-      prefixes          | until:58       | until:58
-      prefixes          | length:4       | length:4
-      level-multipliers | 0, 100,2       | 0,100,2
-      """)
+          compression       | none, LZ4,zstd | none,lz4,zstd
+          prefixes          | until:58       | until:58
+          prefixes          | length:4       | length:4
+          level-multipliers | 0, 100,2       | 0,100,2
+          """)
   void compoundValuesAreTaken(String key, String text, String value) {
     assertThat(changed(key, text)).isEqualTo(value);
   }
@@ -58,11 +58,11 @@ class EngineSettingsTest {
       delimiter = '|',
       textBlock =
           """
-      compression       | lz4,zstd    | three values
-      prefixes          | until:256   | until:BYTE (0 to 255)
-      level-multipliers | 2,1         | at least 2
-      level-multipliers | 2,2,2,2,2,2 | 1 to 5 numbers
-      """)
+          compression       | lz4,zstd    | three values
+          prefixes          | until:256   | until:BYTE (0 to 255)
+          level-multipliers | 2,1         | at least 2
+          level-multipliers | 2,2,2,2,2,2 | 1 to 5 numbers
+          """)
   void wrongCompoundValuesAreExplained(String key, String text, String why) {
     assertThatThrownBy(() -> changed(key, text)).hasMessageContainingAll(key, why);
   }

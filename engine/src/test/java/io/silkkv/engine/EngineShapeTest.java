@@ -118,22 +118,21 @@ class EngineShapeTest {
       // In the middle of a job of the base level, level 0 becomes due.
       AtomicInteger tries = new AtomicInteger();
       List<Long> levelZeroAfter = new ArrayList<>();
-      files.failWhen(
-          call -> {
-            // Not in the manifest: this thread would pass the lock that keeps others out.
-            boolean inDeepJob =
-                call.operation() == Operation.CREATE
-                    && call.path().toString().endsWith(".sst")
-                    && tries.getAndIncrement() == 0;
-            if (inDeepJob) {
-              for (int i = 0; i < TINY.l0CompactionTrigger(); i++) {
-                overwrite(fixture, 2000, 60);
-                fixture.jobs.runOne(JobPool.FLUSH);
-              }
-              fixture.jobs.runOne(JobPool.L0);
-            }
-            return false;
-          });
+      files.failWhen(call -> {
+        // Not in the manifest: this thread would pass the lock that keeps others out.
+        boolean inDeepJob =
+            call.operation() == Operation.CREATE
+                && call.path().toString().endsWith(".sst")
+                && tries.getAndIncrement() == 0;
+        if (inDeepJob) {
+          for (int i = 0; i < TINY.l0CompactionTrigger(); i++) {
+            overwrite(fixture, 2000, 60);
+            fixture.jobs.runOne(JobPool.FLUSH);
+          }
+          fixture.jobs.runOne(JobPool.L0);
+        }
+        return false;
+      });
       while (tries.get() == 0) {
         assertThat(fixture.jobs.runOne(JobPool.DEEP)).as("a job of level %s", base).isTrue();
       }

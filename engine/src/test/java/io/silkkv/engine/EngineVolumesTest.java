@@ -68,11 +68,10 @@ class EngineVolumesTest {
   void flushesAndCompactionsWriteElsewhereWhenAVolumeFails(Operation operation) {
     AtomicInteger failed = new AtomicInteger();
     try (EngineFixture fixture = open(TablePlacement.ROUND_ROBIN)) {
-      files.failWhen(
-          call ->
-              call.operation() == operation
-                  && call.path().startsWith(TestVolumes.path(2))
-                  && failed.incrementAndGet() > 0);
+      files.failWhen(call ->
+          call.operation() == operation
+              && call.path().startsWith(TestVolumes.path(2))
+              && failed.incrementAndGet() > 0);
       for (int round = 0; round < 30; round++) {
         write(fixture, 1);
         fixture.nanoTime.addAndGet(TimeUnit.MINUTES.toNanos(1));

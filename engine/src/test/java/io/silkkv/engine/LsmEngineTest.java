@@ -316,13 +316,12 @@ class LsmEngineTest {
       assertThat(lengths).containsExactlyInAnyOrder(6, 1, 3, 1);
 
       RuntimeException tooMuch = new IllegalArgumentException();
-      assertThatThrownBy(
-              () ->
-                  fixture.engine.getAll(
-                      keys.subList(1, 5),
-                      length -> {
-                        throw tooMuch;
-                      }))
+      assertThatThrownBy(() ->
+              fixture.engine.getAll(
+                  keys.subList(1, 5),
+                  length -> {
+                    throw tooMuch;
+                  }))
           .isSameAs(tooMuch);
       assertThat(fixture.resources.cacheBlocksInUse()).isZero();
     }

@@ -143,18 +143,17 @@ final class MetamorphicRun implements AutoCloseable {
   private void interruptedJob(int nth) {
     AtomicInteger tables = new AtomicInteger();
     AtomicBoolean waiting = new AtomicBoolean(true);
-    files.failWhen(
-        call -> {
-          boolean begins =
-              call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
-          if (begins && waiting.get() && tables.incrementAndGet() == nth) {
-            waiting.set(false);
-            while (fixture.jobs.runOne(JobPool.FLUSH) || fixture.jobs.runOne(JobPool.L0)) {
-              // All that is due.
-            }
-          }
-          return false;
-        });
+    files.failWhen(call -> {
+      boolean begins =
+          call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst");
+      if (begins && waiting.get() && tables.incrementAndGet() == nth) {
+        waiting.set(false);
+        while (fixture.jobs.runOne(JobPool.FLUSH) || fixture.jobs.runOne(JobPool.L0)) {
+          // All that is due.
+        }
+      }
+      return false;
+    });
     fixture.jobs.runOne(JobPool.DEEP);
     waiting.set(false);
     if (!faultWasSet) {

@@ -83,9 +83,8 @@ final class VirtualShards implements AutoCloseable {
     for (Shard shard : shards) {
       shard.model.forEach(
           (key, value) -> assertThat(shard.engine.get(key).value()).isEqualTo(value));
-      shard.model.forEach(
-          (key, value) ->
-              assertThat(shard.engine.metadata(key).valueBytes()).isEqualTo(value.length()));
+      shard.model.forEach((key, value) ->
+          assertThat(shard.engine.metadata(key).valueBytes()).isEqualTo(value.length()));
       shard.engine.close();
     }
     assertThat(node.told.failures).isEmpty();

@@ -126,19 +126,17 @@ public final class GuestAdmin {
 
   private static AccessRules rules(Map<String, Map<String, String>> users) {
     AccessRules.Builder rules = AccessRules.newBuilder();
-    users.forEach(
-        (user, permissions) -> {
-          AccessRole.Builder role = AccessRole.newBuilder();
-          permissions.forEach(
-              (prefix, permission) ->
-                  role.addGrants(
-                      PrefixGrant.newBuilder()
-                          .setPrefix(ByteString.copyFromUtf8(prefix))
-                          .setRead(permission.startsWith("read"))
-                          .setWrite(permission.endsWith("write"))));
-          rules.putRoles(user, role.build());
-          rules.putUsers(user, AccessUser.newBuilder().addRoles(user).build());
-        });
+    users.forEach((user, permissions) -> {
+      AccessRole.Builder role = AccessRole.newBuilder();
+      permissions.forEach((prefix, permission) ->
+          role.addGrants(
+              PrefixGrant.newBuilder()
+                  .setPrefix(ByteString.copyFromUtf8(prefix))
+                  .setRead(permission.startsWith("read"))
+                  .setWrite(permission.endsWith("write"))));
+      rules.putRoles(user, role.build());
+      rules.putUsers(user, AccessUser.newBuilder().addRoles(user).build());
+    });
     return rules.build();
   }
 }

@@ -51,13 +51,12 @@ public final class GuestNode implements AutoCloseable {
     threads = uncaught.group("silkkv-node");
     node = startIn(threads, config, nanoTime);
     var unused =
-        fatal.thenRun(
-            () -> {
-              fault.complete(String.valueOf(faults.fault()));
-              failed.countDown();
-              // The thread that met the fault is one of those that closing waits for.
-              Threads.thread("silkkv-stop", this::close).start();
-            });
+        fatal.thenRun(() -> {
+          fault.complete(String.valueOf(faults.fault()));
+          failed.countDown();
+          // The thread that met the fault is one of those that closing waits for.
+          Threads.thread("silkkv-stop", this::close).start();
+        });
   }
 
   /** The node's threads inherit the group. The JVM's own handler stays with its owner. */

@@ -79,11 +79,10 @@ final class MemberWiring {
     MemberTasks tasks = base.closers.add("reconcilers", new MemberTasks(parts(), base.loop));
     members = tasks;
     maps.onUpdate(map -> tasks.wake());
-    base.listener.onChange(
-        () -> {
-          data.wakeCalls();
-          tasks.wake();
-        });
+    base.listener.onChange(() -> {
+      data.wakeCalls();
+      tasks.wake();
+    });
     base.listener.onShardSetChange(tasks::shardSetChanged);
     base.disks.whenChanged(tasks::wakeSpace);
     // For what has changed since their first steps.

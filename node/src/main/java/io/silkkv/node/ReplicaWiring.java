@@ -121,29 +121,27 @@ final class ReplicaWiring {
     ClusterSettings own = ClusterSettings.givenIn(config);
     new ClusterSettings(maps.map().policy().settings()).admit(own);
     AtomicBoolean checked = new AtomicBoolean(maps.confirmed());
-    maps.onUpdate(
-        map -> {
-          try {
-            if (!checked.getAndSet(true)) {
-              new ClusterSettings(map.policy().settings()).admit(own);
-            }
-          } catch (ConfigException e) {
-            faults.fatal("its settings do not fit the cluster", e);
-          }
-        });
+    maps.onUpdate(map -> {
+      try {
+        if (!checked.getAndSet(true)) {
+          new ClusterSettings(map.policy().settings()).admit(own);
+        }
+      } catch (ConfigException e) {
+        faults.fatal("its settings do not fit the cluster", e);
+      }
+    });
   }
 
   /** Tells the recording that it lacks nothing before: no node of this name has run. */
   private void noteFirstStart() {
     AtomicBoolean known = new AtomicBoolean(maps.confirmed());
     boolean founder = volumes.data().identity().isFounder();
-    maps.onUpdate(
-        map -> {
-          if (!known.getAndSet(true) && (founder || map.findNode(nodeId) == null)) {
-            String as = founder ? RecordedEvents.FOUNDER : "joiner";
-            events.add(RecordedEvents.FIRST_START, 0, Map.of(RecordedEvents.AS, as));
-          }
-        });
+    maps.onUpdate(map -> {
+      if (!known.getAndSet(true) && (founder || map.findNode(nodeId) == null)) {
+        String as = founder ? RecordedEvents.FOUNDER : "joiner";
+        events.add(RecordedEvents.FIRST_START, 0, Map.of(RecordedEvents.AS, as));
+      }
+    });
   }
 
   private ReplicaServer startReplicas(boolean countsLog) throws IOException {

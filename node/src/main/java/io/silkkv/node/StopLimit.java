@@ -53,12 +53,11 @@ final class StopLimit {
     StringBuilder text = new StringBuilder();
     append(text, stopping.getName(), stopping.getStackTrace());
     Thread.getAllStackTraces()
-        .forEach(
-            (thread, stack) -> {
-              if (thread != stopping && Arrays.stream(stack).anyMatch(StopLimit::isKnown)) {
-                append(text, thread.getName(), stack);
-              }
-            });
+        .forEach((thread, stack) -> {
+          if (thread != stopping && Arrays.stream(stack).anyMatch(StopLimit::isKnown)) {
+            append(text, thread.getName(), stack);
+          }
+        });
     return text.toString();
   }
 

@@ -45,11 +45,10 @@ class GuestNodeTest {
     WeakReference<AutoCloseable> closed = startAndClose(dir);
 
     Awaitility.await()
-        .until(
-            () -> {
-              System.gc();
-              return closed.get() == null;
-            });
+        .until(() -> {
+          System.gc();
+          return closed.get() == null;
+        });
   }
 
   @Test

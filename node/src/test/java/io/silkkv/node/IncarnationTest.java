@@ -63,14 +63,13 @@ class IncarnationTest {
 
       Awaitility.await()
           .atMost(Duration.ofMinutes(2))
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> clusterAt(1))
-                      .hasMessageContainingAll(
-                          "node n2 lists [n1 at %s, n2 at %s, n3 at %s]"
-                              .formatted(address(1, 0), address(2, 0), address(3, 0)),
-                          "this node lists [n1 at %s, n2 at %s]"
-                              .formatted(address(1, 0), address(2, 0))));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> clusterAt(1))
+                  .hasMessageContainingAll(
+                      "node n2 lists [n1 at %s, n2 at %s, n3 at %s]"
+                          .formatted(address(1, 0), address(2, 0), address(3, 0)),
+                      "this node lists [n1 at %s, n2 at %s]"
+                          .formatted(address(1, 0), address(2, 0))));
       assertThat(one).isNotDone();
       assertThat(two).isNotDone();
     } finally {

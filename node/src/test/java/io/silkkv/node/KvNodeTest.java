@@ -101,11 +101,9 @@ class KvNodeTest {
       write.addMutationsBuilder().getPutBuilder().setKey(ByteString.copyFromUtf8("late"));
       assertThat(KvGrpc.newBlockingStub(channel).write(write.build()).getApplied()).isTrue();
       Awaitility.await()
-          .untilAsserted(
-              () ->
-                  assertThat(page(config, "/slow"))
-                      .containsPattern(
-                          "call=write class=short_write key=\"late\" .* log_sync_ms="));
+          .untilAsserted(() ->
+              assertThat(page(config, "/slow"))
+                  .containsPattern("call=write class=short_write key=\"late\" .* log_sync_ms="));
       assertThat(page(config, "/metrics"))
           .contains("silkkv_call_wait_seconds_count{class=\"short_write\",stage=\"log_sync\"} 1");
     } finally {

@@ -143,11 +143,10 @@ public final class OpsMain {
   /** An unknown option needs the other subcommands after all, because one of them may have it. */
   private static int runSubcommand(Console console, CommandLine one, String[] args) {
     IParameterExceptionHandler usual = one.getParameterExceptionHandler();
-    one.setParameterExceptionHandler(
-        (failure, given) ->
-            failure.getCommandLine().getUnmatchedArguments().isEmpty()
-                ? usual.handleParseException(failure, given)
-                : runCommand(console, args));
+    one.setParameterExceptionHandler((failure, given) ->
+        failure.getCommandLine().getUnmatchedArguments().isEmpty()
+            ? usual.handleParseException(failure, given)
+            : runCommand(console, args));
     return one.execute(args);
   }
 
@@ -210,14 +209,13 @@ public final class OpsMain {
     commands.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     commands.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     takeBytesAsTyped(commands);
-    commands.setExecutionStrategy(
-        parsed -> {
-          KvCommand.refuseHelpAsValue(parsed);
-          for (CommandLine command : parsed.asCommandLineList()) {
-            ConnectionOptions.supply(command.getCommandSpec(), console.environment());
-          }
-          return new CommandLine.RunLast().execute(parsed);
-        });
+    commands.setExecutionStrategy(parsed -> {
+      KvCommand.refuseHelpAsValue(parsed);
+      for (CommandLine command : parsed.asCommandLineList()) {
+        ConnectionOptions.supply(command.getCommandSpec(), console.environment());
+      }
+      return new CommandLine.RunLast().execute(parsed);
+    });
     commands.setExecutionExceptionHandler(
         (failure, command, parsed) -> report(console, explain(failure, command)));
     return commands;
@@ -242,28 +240,27 @@ public final class OpsMain {
     // Split keys are strings in which \xNN is a byte.
     commands.registerConverter(String.class, ByteText::printable);
     IParameterExceptionHandler usual = commands.getParameterExceptionHandler();
-    commands.setParameterExceptionHandler(
-        (failure, args) -> {
-          String suggestions = Suggestions.after(failure.getCommandLine());
-          if (!suggestions.isEmpty()) {
-            commands.getErr().print(suggestions);
-            commands.getErr().flush();
-            return ExitCode.BAD_INPUT;
-          }
-          String shown = ByteText.printable(String.valueOf(failure.getMessage()));
-          int exitCode =
-              usual.handleParseException(
-                  shown.equals(failure.getMessage())
-                      ? failure
-                      : new ParameterException(failure.getCommandLine(), shown),
-                  args);
-          if (failure instanceof CommandLine.UnmatchedArgumentException unmatched
-              && unmatched.isUnknownOption()
-              && !failure.getCommandLine().getCommandSpec().positionalParameters().isEmpty()) {
-            commands.getErr().println("If it is not meant as an option, write -- before it.");
-          }
-          return exitCode;
-        });
+    commands.setParameterExceptionHandler((failure, args) -> {
+      String suggestions = Suggestions.after(failure.getCommandLine());
+      if (!suggestions.isEmpty()) {
+        commands.getErr().print(suggestions);
+        commands.getErr().flush();
+        return ExitCode.BAD_INPUT;
+      }
+      String shown = ByteText.printable(String.valueOf(failure.getMessage()));
+      int exitCode =
+          usual.handleParseException(
+              shown.equals(failure.getMessage())
+                  ? failure
+                  : new ParameterException(failure.getCommandLine(), shown),
+              args);
+      if (failure instanceof CommandLine.UnmatchedArgumentException unmatched
+          && unmatched.isUnknownOption()
+          && !failure.getCommandLine().getCommandSpec().positionalParameters().isEmpty()) {
+        commands.getErr().println("If it is not meant as an option, write -- before it.");
+      }
+      return exitCode;
+    });
   }
 
   private static int report(Console console, Throwable failure) {

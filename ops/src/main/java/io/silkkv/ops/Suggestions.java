@@ -58,13 +58,12 @@ final class Suggestions {
         commands
             .limit(MAX_SUGGESTIONS)
             .map(CommandLine::getCommandSpec)
-            .map(
-                spec ->
-                    "  "
-                        + spec.qualifiedName()
-                        + ": "
-                        + String.join(" ", spec.usageMessage().description())
-                        + "\n")
+            .map(spec ->
+                "  "
+                    + spec.qualifiedName()
+                    + ": "
+                    + String.join(" ", spec.usageMessage().description())
+                    + "\n")
             .collect(Collectors.joining());
     return lines.isEmpty() ? "" : title + "\n" + lines;
   }

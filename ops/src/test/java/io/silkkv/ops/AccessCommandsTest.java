@@ -189,11 +189,10 @@ class AccessCommandsTest {
     ScanOptions range = ScanOptions.prefix(prefix).reversed();
     try (KvWatch watch = client.watch(WatchOptions.prefix(prefix))) {
       for (int order = 1; order <= 3; order++) {
-        client.transact(
-            tx -> {
-              tx.put(prefix.and(tx.count(range) + 1), "open");
-              return true;
-            });
+        client.transact(tx -> {
+          tx.put(prefix.and(tx.count(range) + 1), "open");
+          return true;
+        });
       }
       assertThat(watch.poll(Duration.ofMinutes(1))).isPresent();
     }

@@ -53,7 +53,9 @@ class BusyShardTest {
     public void getShardMap(GetShardMapRequest request, StreamObserver<GetShardMapResponse> out) {
       NodeInfo self = new NodeInfo("n1", address(), "unused:1", "unused:2");
       GetShardMapResponse.Builder answer =
-          GetShardMapResponse.newBuilder().setNodeId("n1").setMap(ShardMap.initial(new UUID(7, 0), List.of(self), List.of()).toProto());
+          GetShardMapResponse.newBuilder()
+              .setNodeId("n1")
+              .setMap(ShardMap.initial(new UUID(7, 0), List.of(self), List.of()).toProto());
       out.onNext(answer.addLeaders(ShardLeader.newBuilder().setShardId(1).setNodeId("n1")).build());
       out.onCompleted();
     }

@@ -357,12 +357,11 @@ class DataCommandsTest {
     try (KvClient client =
         KvClient.builder().endpoint(endpoint).deadline(Duration.ofMillis(500)).build()) {
       Awaitility.await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> client.get("k"))
-                      .message()
-                      .contains(endpoint, words)
-                      .doesNotContain("Exception", "0 attempts"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> client.get("k"))
+                  .message()
+                  .contains(endpoint, words)
+                  .doesNotContain("Exception", "0 attempts"));
     }
   }
 

@@ -203,7 +203,7 @@ class LauncherTest {
     String cache = Files.createDirectory(dir.resolve("cache")).toString();
     Result result = runWith(script, command, "TMPDIR", other, "XDG_CACHE_HOME", cache);
     assertThat(temporaryDirectory(result)).isEqualTo(cache + "/silkkv");
-    
+
     assertThat(result.err()).isEmpty();
   }
 
@@ -422,7 +422,11 @@ class LauncherTest {
   void theNodeThatMakesAnArchiveUsesNone() throws Exception {
     String jdk = fakeJdk("jdk25", "25").toString();
     Files.createFile(archives("25").get(0));
-    String making = "-XX:AOTCacheOutput=/tmp/new"; assertThat( run(script, Map.of("SILKKV_JAVA_HOME", jdk, "SILKKV_JAVA_OPTS", making), "node").out()) .contains(making) .doesNotContain("-XX:AOTCache=");
+    String making = "-XX:AOTCacheOutput=/tmp/new";
+    assertThat(
+            run(script, Map.of("SILKKV_JAVA_HOME", jdk, "SILKKV_JAVA_OPTS", making), "node").out())
+        .contains(making)
+        .doesNotContain("-XX:AOTCache=");
   }
 
   @Test

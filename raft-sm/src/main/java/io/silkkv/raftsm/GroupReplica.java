@@ -169,11 +169,10 @@ public final class GroupReplica implements LocalGroup {
         change instanceof ShardSetChange.Release release
             ? giveAway(release.shardId(), entry, bytes)
             : append(entry, bytes);
-    return result.thenApply(
-        outcome -> {
-          tellCommitted();
-          return outcome instanceof CommandResult.Applied;
-        });
+    return result.thenApply(outcome -> {
+      tellCommitted();
+      return outcome instanceof CommandResult.Applied;
+    });
   }
 
   long sessionBytes() {
@@ -193,10 +192,8 @@ public final class GroupReplica implements LocalGroup {
     leaving.merge(shardId, 1, Integer::sum);
     CompletableFuture<CommandResult> result =
         append(entry, bytes)
-            .whenComplete(
-                (done, failure) ->
-                    leaving.computeIfPresent(
-                        shardId, (id, count) -> count == 1 ? null : count - 1));
+            .whenComplete((done, failure) ->
+                leaving.computeIfPresent(shardId, (id, count) -> count == 1 ? null : count - 1));
     // A caller's timeout must not keep that from running.
     return result.copy();
   }
@@ -265,13 +262,12 @@ public final class GroupReplica implements LocalGroup {
     public CompletableFuture<Boolean> release() {
       boolean inForce = lease.end();
       return readBarrier()
-          .thenApply(
-              confirmed -> {
-                if (raft.term() != term) {
-                  throw ProposalException.of(Reason.NOT_READY, name() + " has held an election");
-                }
-                return inForce;
-              });
+          .thenApply(confirmed -> {
+            if (raft.term() != term) {
+              throw ProposalException.of(Reason.NOT_READY, name() + " has held an election");
+            }
+            return inForce;
+          });
     }
 
     /** Lets writes go on, and confirms nothing. */
@@ -320,17 +316,16 @@ public final class GroupReplica implements LocalGroup {
   CompletableFuture<Void> readBarrier(String name, Executor thread) {
     long start = threads.now();
     return gate.confirm(thread)
-        .thenCompose(
-            outcome -> {
-              long now = threads.now();
-              synchronized (barriers) {
-                barriers.add(now - start, now);
-              }
-              ProposalException refusal = refusals.ofRead(name, outcome);
-              return refusal == null
-                  ? CompletableFuture.completedFuture(null)
-                  : CompletableFuture.failedFuture(refusal);
-            });
+        .thenCompose(outcome -> {
+          long now = threads.now();
+          synchronized (barriers) {
+            barriers.add(now - start, now);
+          }
+          ProposalException refusal = refusals.ofRead(name, outcome);
+          return refusal == null
+              ? CompletableFuture.completedFuture(null)
+              : CompletableFuture.failedFuture(refusal);
+        });
   }
 
   /** At the leader: lets the others know how far the log is committed, if they do not. */

@@ -78,11 +78,10 @@ final class OpenReplicas {
         }
       }
     }
-    homes.forEach(
-        (shardId, home) ->
-            shards
-                .computeIfAbsent(shardId, id -> new ShardReplica(home.store(), home.group(), time))
-                .moveTo(home.group()));
+    homes.forEach((shardId, home) ->
+        shards
+            .computeIfAbsent(shardId, id -> new ShardReplica(home.store(), home.group(), time))
+            .moveTo(home.group()));
     for (ShardReplica replica : shards()) {
       if (!homes.containsKey(replica.shardId())) {
         shards.remove(replica.shardId());

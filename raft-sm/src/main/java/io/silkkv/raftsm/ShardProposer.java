@@ -60,15 +60,14 @@ final class ShardProposer {
           CompletableFuture.supplyAsync(
                   () -> prechecked(command), replica.group().hosted().state().readers())
               .thenCompose(checked -> append(checked, sender, caller))
-              .whenComplete(
-                  (outcome, failure) -> {
-                    if (failure == null) {
-                      result.complete(outcome);
-                    } else {
-                      result.completeExceptionally(
-                          Objects.requireNonNullElse(failure.getCause(), failure));
-                    }
-                  });
+              .whenComplete((outcome, failure) -> {
+                if (failure == null) {
+                  result.complete(outcome);
+                } else {
+                  result.completeExceptionally(
+                      Objects.requireNonNullElse(failure.getCause(), failure));
+                }
+              });
     } catch (RejectedExecutionException full) {
       result.completeExceptionally(
           ProposalException.retryAfter(

@@ -164,15 +164,14 @@ public final class ShardReplica implements Replica, AutoCloseable {
       return CompletableFuture.failedFuture(GroupRefusals.notServed(shardId()));
     }
     return now.readBarrier(name, thread)
-        .thenRun(
-            () -> {
-              if (!now.serves(shardId())) {
-                throw GroupRefusals.notServed(shardId());
-              }
-              if (time.holdsReads()) {
-                throw expiry.countDowntime();
-              }
-            });
+        .thenRun(() -> {
+          if (!now.serves(shardId())) {
+            throw GroupRefusals.notServed(shardId());
+          }
+          if (time.holdsReads()) {
+            throw expiry.countDowntime();
+          }
+        });
   }
 
   /** Whether it knows a leader and keeps up with its group's log. A hint: it proves no read. */

@@ -24,9 +24,8 @@ class CachedEntriesTest {
       RaftLog log = division.getRaftLog();
       long index = cluster.write(leader, "at all members").getLogIndex();
       Awaitility.await()
-          .until(
-              () ->
-                  division.getCommitInfos().stream().allMatch(at -> at.getCommitIndex() >= index));
+          .until(() ->
+              division.getCommitInfos().stream().allMatch(at -> at.getCommitIndex() >= index));
       cluster.stop(cluster.others(leader).get(0));
       LogEntryProto lacked = log.get(cluster.write(leader, "at two").getLogIndex());
       LogEntryProto common = log.get(index);

@@ -28,9 +28,8 @@ class ClosingLogTest {
 
   @Test
   void whenTheGroupIsRemoved() throws Exception {
-    assertEvictionEndsFirst(
-        cluster ->
-            cluster.server(NODE).removeGroup(cluster.groupSpec(SHARD, List.of(NODE)).groupId()));
+    assertEvictionEndsFirst(cluster ->
+        cluster.server(NODE).removeGroup(cluster.groupSpec(SHARD, List.of(NODE)).groupId()));
   }
 
   private void assertEvictionEndsFirst(Consumer<ReplicaCluster> end) throws Exception {

@@ -40,12 +40,11 @@ class DiskFaultTest {
 
   private ReplicaCluster cluster(RaftSettings settings) throws IOException {
     ReplicaCluster cluster = new ReplicaCluster(directory, settings, SMALL, List.of(SHARD));
-    cluster.disk(
-        files -> {
-          FaultInjectingFileSystem disk = new FaultInjectingFileSystem(files);
-          disk.failWhen(call -> faults.stream().anyMatch(fault -> fault.test(call)));
-          return disk;
-        });
+    cluster.disk(files -> {
+      FaultInjectingFileSystem disk = new FaultInjectingFileSystem(files);
+      disk.failWhen(call -> faults.stream().anyMatch(fault -> fault.test(call)));
+      return disk;
+    });
     return cluster.startAll();
   }
 
@@ -67,12 +66,10 @@ class DiskFaultTest {
   }
 
   private static void awaitFailedInstall(ReplicaCluster cluster, String node, String cause) {
-    await(
-        () ->
-            assertThat(cluster.events())
-                .anyMatch(
-                    event ->
-                        event.startsWith(node + " INSTALL_FAILED 2 ") && event.contains(cause)));
+    await(() ->
+        assertThat(cluster.events())
+            .anyMatch(
+                event -> event.startsWith(node + " INSTALL_FAILED 2 ") && event.contains(cause)));
   }
 
   private static void assertAllEqual(ReplicaCluster cluster) {
@@ -106,10 +103,9 @@ class DiskFaultTest {
       faults.clear();
 
       // The receiver's disk is full, and nobody knew.
-      faults.add(
-          call ->
-              call.operation() == Operation.WRITE
-                  && call.path().startsWith(of(away).resolve("incoming")));
+      faults.add(call ->
+          call.operation() == Operation.WRITE
+              && call.path().startsWith(of(away).resolve("incoming")));
       awaitFailedInstall(cluster, away, "injected fault: WRITE");
       assertThat(of(away).resolve("incoming")).doesNotExist();
 
@@ -125,11 +121,10 @@ class DiskFaultTest {
       assertAllEqual(cluster);
       for (String name : cluster.names()) {
         Path pins = of(name).resolve("checkpoints");
-        await(
-            () ->
-                assertThat(pins.toFile().list())
-                    .satisfiesAnyOf(
-                        none -> assertThat(none).isNull(), some -> assertThat(some).isEmpty()));
+        await(() ->
+            assertThat(pins.toFile().list())
+                .satisfiesAnyOf(
+                    none -> assertThat(none).isNull(), some -> assertThat(some).isEmpty()));
       }
       assertThat(cluster.fatals()).isEmpty();
     }
@@ -148,26 +143,24 @@ class DiskFaultTest {
       // Bad sectors under the files of today, and not under those that take their place.
       Path engine = of(hurt).resolve("engine");
       AtomicBoolean replaced = new AtomicBoolean();
-      faults.add(
-          call -> {
-            if (call.operation() == Operation.RENAME && call.path().equals(engine)) {
-              replaced.set(true);
-            }
-            return call.operation() == Operation.READ
-                && call.path().startsWith(engine)
-                && call.path().toString().endsWith(".sst")
-                && !replaced.get();
-          });
+      faults.add(call -> {
+        if (call.operation() == Operation.RENAME && call.path().equals(engine)) {
+          replaced.set(true);
+        }
+        return call.operation() == Operation.READ
+            && call.path().startsWith(engine)
+            && call.path().toString().endsWith(".sst")
+            && !replaced.get();
+      });
       cluster.start(hurt);
       if (catchThrowable(() -> cluster.get(hurt, SHARD, "k1")) instanceof CorruptionException e) {
         cluster.replica(hurt, SHARD).damaged(e);
       }
-      await(
-          () -> {
-            assertThat(cluster.replica(hurt, SHARD).state().repair().phase())
-                .isEqualTo(RepairStatus.Phase.HEALTHY);
-            assertThat(cluster.replica(hurt, SHARD).state().repair().repairs()).isOne();
-          });
+      await(() -> {
+        assertThat(cluster.replica(hurt, SHARD).state().repair().phase())
+            .isEqualTo(RepairStatus.Phase.HEALTHY);
+        assertThat(cluster.replica(hurt, SHARD).state().repair().repairs()).isOne();
+      });
       assertThat(cluster.events())
           .anyMatch(
               event -> event.startsWith(hurt + " DAMAGED 2 ") && event.contains("cannot be read"));

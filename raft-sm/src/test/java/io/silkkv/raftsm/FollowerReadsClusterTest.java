@@ -29,11 +29,10 @@ class FollowerReadsClusterTest {
     ShardReplica replica = cluster.replica(leader, SHARD);
     return replica
         .readBarrier()
-        .thenApply(
-            confirmed -> {
-              replica.tellCommitted();
-              return replica.appliedIndex();
-            });
+        .thenApply(confirmed -> {
+          replica.tellCommitted();
+          return replica.appliedIndex();
+        });
   }
 
   private ReplicaCluster start() throws Exception {

@@ -27,16 +27,15 @@ class LogCallsTest {
     RaftSettings settings = HostCluster.fast();
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, settings, EngineOptions.DEFAULTS, List.of(SHARD))) {
-      cluster.disk(
-          files ->
-              new ForwardingFileSystem(files) {
-                @Override
-                public Runnable announce(String operation, Path file) {
-                  announced.add(operation + " of " + file.getFileName());
-                  underWay.incrementAndGet();
-                  return underWay::decrementAndGet;
-                }
-              });
+      cluster.disk(files ->
+          new ForwardingFileSystem(files) {
+            @Override
+            public Runnable announce(String operation, Path file) {
+              announced.add(operation + " of " + file.getFileName());
+              underWay.incrementAndGet();
+              return underWay::decrementAndGet;
+            }
+          });
       cluster.startAll();
       cluster.put(SHARD, "key", new byte[1]);
       // A new term has a new segment.

@@ -170,16 +170,15 @@ class LostFilesTest {
     victim = "n1";
     data = directory.resolve(victim);
     List<Path> moments = new CopyOnWriteArrayList<>();
-    cluster.disk(
-        real ->
-            new ForwardingFileSystem(real) {
-              @Override
-              public void syncDirectory(Path path) throws IOException {
-                Path moment = directory.resolve("moment-" + moments.size());
-                copy(data, moment);
-                moments.add(moment);
-              }
-            });
+    cluster.disk(real ->
+        new ForwardingFileSystem(real) {
+          @Override
+          public void syncDirectory(Path path) throws IOException {
+            Path moment = directory.resolve("moment-" + moments.size());
+            copy(data, moment);
+            moments.add(moment);
+          }
+        });
     cluster.start(victim);
     cluster.disk(real -> real);
     assertThat(moments).hasSizeGreaterThan(5);

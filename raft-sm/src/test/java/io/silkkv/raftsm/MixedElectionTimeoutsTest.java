@@ -24,11 +24,10 @@ class MixedElectionTimeoutsTest {
       ReadGate gate = cluster.startAll().gate("n1");
       await()
           .ignoreExceptions()
-          .until(
-              () ->
-                  cluster.transfer(cluster.awaitLeader(), "n1").isSuccess()
-                      && gate.confirm(Runnable::run).join() == ReadGate.Outcome.CONFIRMED
-                      && gate.leaseHeld());
+          .until(() ->
+              cluster.transfer(cluster.awaitLeader(), "n1").isSuccess()
+                  && gate.confirm(Runnable::run).join() == ReadGate.Outcome.CONFIRMED
+                  && gate.leaseHeld());
 
       cluster.others("n1").forEach(cluster::stop);
 

@@ -148,17 +148,16 @@ class PlayedFollowerTest {
     play(follower);
     await(follower::hasAll);
 
-    await(
-        () -> {
-          // The transfer fails in any case, since the played follower never campaigns.
-          cluster
-              .server(cluster.awaitLeader(SHARD))
-              .group(SHARD)
-              .transferLeadership(PLAYED)
-              .handle((done, failure) -> true)
-              .join();
-          return follower.isInvited();
-        });
+    await(() -> {
+      // The transfer fails in any case, since the played follower never campaigns.
+      cluster
+          .server(cluster.awaitLeader(SHARD))
+          .group(SHARD)
+          .transferLeadership(PLAYED)
+          .handle((done, failure) -> true)
+          .join();
+      return follower.isInvited();
+    });
 
     assertThat(follower.hasAcknowledgedAll()).isFalse();
   }

@@ -96,18 +96,17 @@ class RaftConnectionsTest {
   void aRequestRepeatedOnANewStreamIsNotAcknowledgedBeforeItIsDurable() throws Exception {
     CompletableFuture<Void> syncing = new CompletableFuture<>();
     CompletableFuture<Void> synced = new CompletableFuture<>();
-    cluster.disk(
-        real ->
-            new ForwardingFileSystem(real) {
-              @Override
-              public void syncDirectory(Path path) throws IOException {
-                if (exists(path.resolve("log_inprogress_0"))) {
-                  syncing.complete(null);
-                  synced.join();
-                }
-                super.syncDirectory(path);
-              }
-            });
+    cluster.disk(real ->
+        new ForwardingFileSystem(real) {
+          @Override
+          public void syncDirectory(Path path) throws IOException {
+            if (exists(path.resolve("log_inprogress_0"))) {
+              syncing.complete(null);
+              synced.join();
+            }
+            super.syncDirectory(path);
+          }
+        });
     cluster.start("n1");
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", cluster.raftPort("n1")).usePlaintext().build();

@@ -130,10 +130,9 @@ class RaftHostFaultTest {
       assertThat(cluster.fatals()).isEmpty();
       cluster.division(leader).close();
       Awaitility.await()
-          .untilAsserted(
-              () ->
-                  assertThat(cluster.fatals())
-                      .anySatisfy(f -> assertThat(f).startsWith(leader).contains("group 2")));
+          .untilAsserted(() ->
+              assertThat(cluster.fatals())
+                  .anySatisfy(f -> assertThat(f).startsWith(leader).contains("group 2")));
     } finally {
       CodeInjectionForTesting.put(
           GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (localId, remoteId, args) -> false);
@@ -190,17 +189,14 @@ class RaftHostFaultTest {
       // Each has stood for election at least once, in vain.
       Map<String, Long> failures = new HashMap<>();
       Awaitility.await()
-          .untilAsserted(
-              () ->
-                  assertThat(left)
-                      .allSatisfy(
-                          name ->
-                              assertThat(
-                                      cluster.division(name).getInfo().getCurrentTerm()
-                                          - failures.computeIfAbsent(
-                                              name,
-                                              n -> cluster.division(n).getInfo().getCurrentTerm()))
-                                  .isPositive()));
+          .untilAsserted(() ->
+              assertThat(left)
+                  .allSatisfy(name ->
+                      assertThat(
+                              cluster.division(name).getInfo().getCurrentTerm()
+                                  - failures.computeIfAbsent(
+                                      name, n -> cluster.division(n).getInfo().getCurrentTerm()))
+                          .isPositive()));
       for (String name : left) {
         Files.delete(draft(cluster, name).resolve("full"));
         Files.delete(draft(cluster, name));

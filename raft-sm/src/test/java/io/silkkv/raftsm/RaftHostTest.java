@@ -75,12 +75,11 @@ class RaftHostTest {
     String leader = cluster.awaitLeader();
     assertThat(cluster.write(leader, "x".repeat(10_000)).isSuccess()).isTrue();
     assertThat(RaftMetrics.read())
-        .anySatisfy(
-            s -> {
-              assertThat(s.component()).isEqualTo("log_worker");
-              assertThat(s.kind()).isEqualTo(RaftMetrics.Kind.TIMER_COUNT);
-              assertThat(s.value()).isPositive();
-            });
+        .anySatisfy(s -> {
+          assertThat(s.component()).isEqualTo("log_worker");
+          assertThat(s.kind()).isEqualTo(RaftMetrics.Kind.TIMER_COUNT);
+          assertThat(s.value()).isPositive();
+        });
     assertThat(cluster.host(leader).transport().meter().totals().appendBytesSent())
         .isGreaterThan(20_000);
     ReplicationMeter follower = cluster.host(cluster.others(leader).get(0)).transport().meter();

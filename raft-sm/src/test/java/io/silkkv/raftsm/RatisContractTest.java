@@ -40,15 +40,14 @@ class RatisContractTest extends ConsensusContract {
   void launch(String name, List<String> members, RaftSettings settings) throws IOException {
     cluster.settings(settings);
     cluster.afterLogSync(this::awaitDisk);
-    cluster.disk(
-        files ->
-            new ForwardingFileSystem(files) {
-              @Override
-              public WritableFile create(Path file, IoClass why) throws IOException {
-                awaitDisk(name);
-                return super.create(file, why);
-              }
-            });
+    cluster.disk(files ->
+        new ForwardingFileSystem(files) {
+          @Override
+          public WritableFile create(Path file, IoClass why) throws IOException {
+            awaitDisk(name);
+            return super.create(file, why);
+          }
+        });
     cluster.start(name);
     cluster.open(name, GROUP, members);
   }

@@ -355,10 +355,9 @@ final class ReplicaCluster implements AutoCloseable {
     long target = replica(awaitLeader(shard), shard).state().committedIndex();
     Awaitility.await()
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () ->
-                nodes.keySet().stream()
-                    .allMatch(name -> replica(name, shard).state().appliedIndex() >= target));
+        .until(() ->
+            nodes.keySet().stream()
+                .allMatch(name -> replica(name, shard).state().appliedIndex() >= target));
   }
 
   /** Keys with their versions and values as text. */

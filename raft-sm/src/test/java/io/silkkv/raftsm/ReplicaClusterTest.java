@@ -193,15 +193,14 @@ class ReplicaClusterTest {
 
       // It replays faster than it flushes, and no write follows.
       CompletableFuture<Void> replayed = new CompletableFuture<>();
-      cluster.disk(
-          real ->
-              new ForwardingFileSystem(real) {
-                @Override
-                public WritableFile createUncached(Path file, IoClass why) throws IOException {
-                  replayed.join();
-                  return super.createUncached(file, why);
-                }
-              });
+      cluster.disk(real ->
+          new ForwardingFileSystem(real) {
+            @Override
+            public WritableFile createUncached(Path file, IoClass why) throws IOException {
+              replayed.join();
+              return super.createUncached(file, why);
+            }
+          });
       try {
         cluster.start(away);
         cluster.awaitAllApplied(2);
@@ -240,11 +239,10 @@ class ReplicaClusterTest {
       cluster.put(2, "last", value(7, 10));
       Awaitility.await()
           .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                assertThat(cluster.get(away, 2, "last")).isEqualTo(value(7, 10));
-                assertThat(cluster.replica(away, 2).state().installedCheckpoints()).isOne();
-              });
+          .untilAsserted(() -> {
+            assertThat(cluster.get(away, 2, "last")).isEqualTo(value(7, 10));
+            assertThat(cluster.replica(away, 2).state().installedCheckpoints()).isOne();
+          });
       for (int i = 0; i < count; i++) {
         assertThat(cluster.get(away, 2, "k" + i)).isEqualTo(value(i, 64 << 10));
       }
@@ -253,12 +251,11 @@ class ReplicaClusterTest {
       assertThat(directory.resolve(away + "/shards/2/incoming")).doesNotExist();
       Path pins = directory.resolve(leading.state().leaderPeerId() + "/shards/2/checkpoints");
       Awaitility.await()
-          .untilAsserted(
-              () -> {
-                if (Files.exists(pins)) {
-                  assertThat(pins).isEmptyDirectory();
-                }
-              });
+          .untilAsserted(() -> {
+            if (Files.exists(pins)) {
+              assertThat(pins).isEmptyDirectory();
+            }
+          });
       assertThat(cluster.fatals()).isEmpty();
     }
   }
@@ -306,14 +303,12 @@ class ReplicaClusterTest {
       for (CompletableFuture<CommandResult> write : writes) {
         assertThat(write.get()).isInstanceOf(CommandResult.Applied.class);
       }
-      assertThatThrownBy(
-              () ->
-                  replica
-                      .propose(
-                          Command.of(
-                              new WriteBatch()
-                                  .put(Slice.utf8("huge"), Slice.wrap(new byte[3 << 20]))))
-                      .get())
+      assertThatThrownBy(() ->
+              replica
+                  .propose(
+                      Command.of(
+                          new WriteBatch().put(Slice.utf8("huge"), Slice.wrap(new byte[3 << 20]))))
+                  .get())
           .cause()
           .isInstanceOfSatisfying(
               ProposalException.class,

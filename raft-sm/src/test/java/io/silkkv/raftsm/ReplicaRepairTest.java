@@ -98,12 +98,11 @@ class ReplicaRepairTest {
   private static void awaitRepaired(ReplicaCluster cluster, String node) {
     Awaitility.await()
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              RepairStatus status = cluster.replica(node, SHARD).state().repair();
-              assertThat(status.phase()).isEqualTo(RepairStatus.Phase.HEALTHY);
-              assertThat(status.repairs()).isOne();
-            });
+        .untilAsserted(() -> {
+          RepairStatus status = cluster.replica(node, SHARD).state().repair();
+          assertThat(status.phase()).isEqualTo(RepairStatus.Phase.HEALTHY);
+          assertThat(status.repairs()).isOne();
+        });
   }
 
   private static void assertAllEqual(ReplicaCluster cluster) {

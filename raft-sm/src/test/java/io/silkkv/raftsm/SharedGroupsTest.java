@@ -103,11 +103,10 @@ class SharedGroupsTest {
       // No sweep removes these.
       FileUtils.deleteFully(directory.resolve(node + "/shards/accepted-losses"));
       await()
-          .untilAsserted(
-              () -> {
-                cluster.server(node).sweep(shard -> false);
-                assertThat(directory.resolve(node + "/shards")).isEmptyDirectory();
-              });
+          .untilAsserted(() -> {
+            cluster.server(node).sweep(shard -> false);
+            assertThat(directory.resolve(node + "/shards")).isEmptyDirectory();
+          });
     }
     assertThat(cluster.fatals()).isEmpty();
   }
@@ -286,21 +285,19 @@ class SharedGroupsTest {
 
     GroupReplica joining = cluster.server("n3").open(cluster.groupSpec(41, List.of()));
     await()
-        .until(
-            () -> {
-              addThird(41);
-              return happened("n3 REPAIR_FAILED 40");
-            });
+        .until(() -> {
+          addThird(41);
+          return happened("n3 REPAIR_FAILED 40");
+        });
     assertThat(leader(41).members().voters()).doesNotContain("n3");
     assertThat(joining.intact()).isFalse();
 
     fetchLimit = Integer.MAX_VALUE;
     await()
-        .until(
-            () -> {
-              addThird(41);
-              return leader(41).members().voters().contains("n3");
-            });
+        .until(() -> {
+          addThird(41);
+          return leader(41).members().voters().contains("n3");
+        });
     assertThat(joining.held()).containsExactly(40L);
     write(40, "b");
     awaitKeys(40, "a", "b");
@@ -520,13 +517,12 @@ class SharedGroupsTest {
       throws Exception {
     CompletableFuture<Void> waiting = new CompletableFuture<>();
     CompletableFuture<Void> done = new CompletableFuture<>();
-    cluster.observe(
-        event -> {
-          if (event.kind() == ReplicaEvent.Kind.ROSTER_CHANGED) {
-            waiting.complete(null);
-            done.join();
-          }
-        });
+    cluster.observe(event -> {
+      if (event.kind() == ReplicaEvent.Kind.ROSTER_CHANGED) {
+        waiting.complete(null);
+        done.join();
+      }
+    });
     try {
       var unused = leader(group).change(++mapVersion, change);
       waiting.get();
@@ -562,14 +558,12 @@ class SharedGroupsTest {
     String leader = cluster.awaitLeader(shard);
     awaitApplied(cluster.replica(leader, shard).group().number());
     await()
-        .untilAsserted(
-            () ->
-                assertThat(holders(shard))
-                    .allSatisfy(
-                        node ->
-                            assertThat(cluster.content(node, shard))
-                                .containsOnlyKeys(keys)
-                                .isEqualTo(cluster.content(leader, shard))));
+        .untilAsserted(() ->
+            assertThat(holders(shard))
+                .allSatisfy(node ->
+                    assertThat(cluster.content(node, shard))
+                        .containsOnlyKeys(keys)
+                        .isEqualTo(cluster.content(leader, shard))));
     return cluster.content(leader, shard);
   }
 
@@ -600,10 +594,8 @@ class SharedGroupsTest {
       cluster.server(node).replicas().forEach(replica -> replica.flush().join());
     }
     await()
-        .until(
-            () ->
-                replicas(group).stream()
-                    .allMatch(each -> each.state().logStartIndex() > index + 2));
+        .until(() ->
+            replicas(group).stream().allMatch(each -> each.state().logStartIndex() > index + 2));
   }
 
   /** Starts n3, restarts it after it has fetched one shard, and lets it fetch the rest. */

@@ -171,14 +171,13 @@ public final class SimulatedServer {
     static <T> Flush<T> of(CompletableFuture<T> flush, Runnable flushOne) {
       Flush<T> own = new Flush<>(flushOne);
       var unused =
-          flush.whenComplete(
-              (position, failure) -> {
-                if (failure == null) {
-                  own.complete(position);
-                } else {
-                  own.completeExceptionally(failure);
-                }
-              });
+          flush.whenComplete((position, failure) -> {
+            if (failure == null) {
+              own.complete(position);
+            } else {
+              own.completeExceptionally(failure);
+            }
+          });
       return own;
     }
 

@@ -95,9 +95,8 @@ public record AddressChanges(List<Move> all) {
   public static AddressChanges fromProto(NodeMoves message) {
     return new AddressChanges(
         message.getMovesList().stream()
-            .map(
-                move ->
-                    new Move(NodeInfo.fromProto(move.getFrom()), NodeInfo.fromProto(move.getTo())))
+            .map(move ->
+                new Move(NodeInfo.fromProto(move.getFrom()), NodeInfo.fromProto(move.getTo())))
             .toList());
   }
 }

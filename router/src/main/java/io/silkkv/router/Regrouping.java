@@ -118,13 +118,12 @@ public final class Regrouping {
       loads.remove(smallest);
       heirs.put(smallest, loads);
     }
-    heirs.forEach(
-        (from, loads) -> {
-          boolean moved = true;
-          while (moved) {
-            moved = moveOne(from, Collections.min(loads, BY_SIZE));
-          }
-        });
+    heirs.forEach((from, loads) -> {
+      boolean moved = true;
+      while (moved) {
+        moved = moveOne(from, Collections.min(loads, BY_SIZE));
+      }
+    });
   }
 
   /** A shard that joins a pinned one for a merge must not open that group to all others. */

@@ -67,13 +67,12 @@ public final class Splitting {
         cuts.putIfAbsent(other.shardId(), key);
       }
     }
-    cuts.forEach(
-        (parent, key) -> {
-          long child = next.split(parent, key);
-          if (kept) {
-            next.keptCuts.add(child);
-          }
-        });
+    cuts.forEach((parent, key) -> {
+      long child = next.split(parent, key);
+      if (kept) {
+        next.keptCuts.add(child);
+      }
+    });
     return Require.withinLimits(next.finish());
   }
 

@@ -111,23 +111,20 @@ class ShardMapTest {
 
   @Test
   void aRepeatedNodeIsRefused() {
-    assertThatThrownBy(
-            () ->
-                new ShardMap(
-                    1,
-                    CLUSTER,
-                    META,
-                    List.of(shard(2, "", "", 1)),
-                    List.of(nodes(1).get(0), nodes(1).get(0))))
+    assertThatThrownBy(() ->
+            new ShardMap(
+                1,
+                CLUSTER,
+                META,
+                List.of(shard(2, "", "", 1)),
+                List.of(nodes(1).get(0), nodes(1).get(0))))
         .hasMessageContaining("node id 'n1' is used twice");
   }
 
   @Test
   void anotherMetaShardIsRefused() {
-    assertThatThrownBy(
-            () ->
-                new ShardMap(
-                    1, CLUSTER, shard(7, "", "", 1), List.of(shard(2, "", "", 1)), nodes(1)))
+    assertThatThrownBy(() ->
+            new ShardMap(1, CLUSTER, shard(7, "", "", 1), List.of(shard(2, "", "", 1)), nodes(1)))
         .hasMessageContaining("the meta shard must be shard 1 but is shard 7");
   }
 

@@ -145,16 +145,15 @@ final class JobQueue {
 
   private void remove(Job job, KvLock lock, BiConsumer<KvTransaction, String> then) {
     byte[] key = job.entry().key();
-    client.transact(
-        tx -> {
-          tx.ifHeld(lock);
-          then.accept(tx, job.entry().valueText());
-          tx.delete(key);
-          if (job.endsTurn()) {
-            tx.put(job.lane().and("head"), Long.toString(Key.parse(key).number(4) + 1));
-          }
-          return true;
-        });
+    client.transact(tx -> {
+      tx.ifHeld(lock);
+      then.accept(tx, job.entry().valueText());
+      tx.delete(key);
+      if (job.endsTurn()) {
+        tx.put(job.lane().and("head"), Long.toString(Key.parse(key).number(4) + 1));
+      }
+      return true;
+    });
   }
 
   private static long number(Optional<KvEntry> found) {

@@ -49,21 +49,20 @@ final class Orders {
   boolean place(UUID id, String customer, Instant now, String item) {
     Order order = new Order(id, customer, now, item, Status.OPEN);
     ScanOptions open = ScanOptions.prefix(Key.of("status", Status.OPEN.name(), customer));
-    return client.transact(
-        tx -> {
-          if (orders.in(tx).get(id).isPresent()) {
-            return true;
-          }
-          // If another order enters this range before the commit, the function runs again.
-          if (tx.count(open) >= MAX_OPEN) {
-            return false;
-          }
-          orders.in(tx).put(id, order);
-          tx.put(Key.of("placed", customer, now, id), "");
-          tx.put(statusKey(order), "");
-          shipping.add(tx, id.toString());
-          return true;
-        });
+    return client.transact(tx -> {
+      if (orders.in(tx).get(id).isPresent()) {
+        return true;
+      }
+      // If another order enters this range before the commit, the function runs again.
+      if (tx.count(open) >= MAX_OPEN) {
+        return false;
+      }
+      orders.in(tx).put(id, order);
+      tx.put(Key.of("placed", customer, now, id), "");
+      tx.put(statusKey(order), "");
+      shipping.add(tx, id.toString());
+      return true;
+    });
   }
 
   /** The handler of the queue's jobs. */

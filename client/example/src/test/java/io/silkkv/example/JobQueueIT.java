@@ -48,10 +48,8 @@ class JobQueueIT {
     ExecutorService threads = Executors.newFixedThreadPool(16);
     try {
       List<CompletableFuture<Integer>> workers =
-          Stream.generate(
-                  () ->
-                      CompletableFuture.supplyAsync(
-                          () -> drain((tx, job) -> begun.add(job)), threads))
+          Stream.generate(() ->
+                  CompletableFuture.supplyAsync(() -> drain((tx, job) -> begun.add(job)), threads))
               .limit(16)
               .toList();
       silkkv.node().split(Key.of("queue", "mail", 31, "job", 2).bytes());
@@ -83,12 +81,11 @@ class JobQueueIT {
     add(1);
 
     int done =
-        queue.work(
-            (tx, job) -> {
-              client.delete(keys("lock").get(0));
-              assertThat(queue.work(JobQueueIT::count)).isEqualTo(1);
-              count(tx, job);
-            });
+        queue.work((tx, job) -> {
+          client.delete(keys("lock").get(0));
+          assertThat(queue.work(JobQueueIT::count)).isEqualTo(1);
+          count(tx, job);
+        });
 
     assertThat(done).isZero();
     assertThat(client.get("done").map(KvEntry::valueText)).contains("1");
@@ -105,11 +102,10 @@ class JobQueueIT {
           }
         };
     JobQueue lane = new JobQueue(client, "mail", Duration.ofHours(1), fixed);
-    client.transact(
-        tx -> {
-          List.of("poison", "1").forEach(job -> lane.add(tx, job));
-          return true;
-        });
+    client.transact(tx -> {
+      List.of("poison", "1").forEach(job -> lane.add(tx, job));
+      return true;
+    });
 
     assertThatThrownBy(() -> lane.work((tx, job) -> tx.increment("done", Long.parseLong(job))))
         .isInstanceOf(NumberFormatException.class);
@@ -131,11 +127,10 @@ class JobQueueIT {
 
   private List<String> add(int count) {
     List<String> jobs = IntStream.range(0, count).mapToObj(i -> "job " + i).toList();
-    return client.transact(
-        tx -> {
-          jobs.forEach(job -> queue.add(tx, job));
-          return jobs;
-        });
+    return client.transact(tx -> {
+      jobs.forEach(job -> queue.add(tx, job));
+      return jobs;
+    });
   }
 
   private int drain(BiConsumer<KvTransaction, String> handler) {

@@ -220,14 +220,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void later(Runnable step) {
     shared
         .loop()
-        .execute(
-            () -> {
-              try {
-                step.run();
-              } catch (RuntimeException | OutOfMemoryError failure) {
-                fail(failure);
-              }
-            });
+        .execute(() -> {
+          try {
+            step.run();
+          } catch (RuntimeException | OutOfMemoryError failure) {
+            fail(failure);
+          }
+        });
   }
 
   private void fail(Throwable failure) {
@@ -239,11 +238,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void wake() {
     if (!scheduled) {
       scheduled = true;
-      later(
-          () -> {
-            scheduled = false;
-            advance();
-          });
+      later(() -> {
+        scheduled = false;
+        advance();
+      });
     }
   }
 
@@ -301,11 +299,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
       var unused =
           shared
               .after(Duration.ZERO)
-              .thenRun(
-                  () -> {
-                    yielded = false;
-                    wake();
-                  });
+              .thenRun(() -> {
+                yielded = false;
+                wake();
+              });
     }
   }
 
@@ -357,13 +354,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     var unused =
         session
             .execute(command, args)
-            .whenComplete(
-                (result, failure) -> {
-                  Reply reply = failure == null ? result : Refusal.replyTo(failure);
-                  fill(slot, reply);
-                  wake();
-                  shared.metrics().answered(command, reply, shared.nanos() - start);
-                });
+            .whenComplete((result, failure) -> {
+              Reply reply = failure == null ? result : Refusal.replyTo(failure);
+              fill(slot, reply);
+              wake();
+              shared.metrics().answered(command, reply, shared.nanos() - start);
+            });
   }
 
   private void answer(Reply reply) {

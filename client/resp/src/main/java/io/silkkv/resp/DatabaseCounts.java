@@ -82,15 +82,14 @@ final class DatabaseCounts {
     var unused =
         scan(List.of(databases.first().range("")), counts)
             .thenCompose(whole -> Refusal.ifPermitted(scan(databases.otherRanges(), counts)))
-            .whenComplete(
-                (permitted, failure) -> {
-                  result = failure == null && seen <= MAX_KEYS ? new Result(counts, start) : null;
-                  long now = shared.nanos();
-                  long pause = seen > FEW_KEYS ? PAUSE_FACTOR * (now - start) : 0;
-                  nextNanos = now + pause + (failure == null ? 0 : PAUSE_AFTER_FAILURE.toNanos());
-                  awaited = null;
-                  wait.complete(null);
-                });
+            .whenComplete((permitted, failure) -> {
+              result = failure == null && seen <= MAX_KEYS ? new Result(counts, start) : null;
+              long now = shared.nanos();
+              long pause = seen > FEW_KEYS ? PAUSE_FACTOR * (now - start) : 0;
+              nextNanos = now + pause + (failure == null ? 0 : PAUSE_AFTER_FAILURE.toNanos());
+              awaited = null;
+              wait.complete(null);
+            });
     return wait;
   }
 
@@ -106,11 +105,10 @@ final class DatabaseCounts {
     count.keys++;
     entry
         .timeLeft()
-        .ifPresent(
-            ttl -> {
-              count.expiring++;
-              count.ttlMillis += ttl.toMillis();
-            });
+        .ifPresent(ttl -> {
+          count.expiring++;
+          count.ttlMillis += ttl.toMillis();
+        });
     return ++seen <= MAX_KEYS;
   }
 }

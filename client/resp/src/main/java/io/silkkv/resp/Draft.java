@@ -287,12 +287,11 @@ final class Draft {
 
   private List<String> keys(Predicate<Slot> wanted) {
     List<String> keys = new ArrayList<>();
-    slots.forEach(
-        (key, slot) -> {
-          if (wanted.test(slot)) {
-            keys.add(key);
-          }
-        });
+    slots.forEach((key, slot) -> {
+      if (wanted.test(slot)) {
+        keys.add(key);
+      }
+    });
     return keys;
   }
 
@@ -304,21 +303,20 @@ final class Draft {
   KvBatch batch(long ageMillis) {
     effort.copy(2 * changedBytes);
     KvBatch batch = KvBatch.create();
-    slots.forEach(
-        (key, slot) -> {
-          byte[] stored = Bytes.of(key);
-          if (slot.counter) {
-            batch.increment(stored, slot.sum);
-            if (slot.newTtl) {
-              batch.touch(stored, slot.ttl(ageMillis));
-            }
-          } else {
-            condition(batch, stored, slot);
-            if (slot.isChanged()) {
-              change(batch, stored, slot, ageMillis);
-            }
-          }
-        });
+    slots.forEach((key, slot) -> {
+      byte[] stored = Bytes.of(key);
+      if (slot.counter) {
+        batch.increment(stored, slot.sum);
+        if (slot.newTtl) {
+          batch.touch(stored, slot.ttl(ageMillis));
+        }
+      } else {
+        condition(batch, stored, slot);
+        if (slot.isChanged()) {
+          change(batch, stored, slot, ageMillis);
+        }
+      }
+    });
     return batch;
   }
 

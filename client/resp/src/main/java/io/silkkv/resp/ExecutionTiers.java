@@ -102,15 +102,14 @@ final class ExecutionTiers implements AutoCloseable {
               },
               threads)
           .whenCompleteAsync((result, failure) -> heldBytes -= bytes, loop)
-          .exceptionallyCompose(
-              failure -> {
-                if (!(Refusal.cause(failure) instanceof WorkBudget.Spent)) {
-                  return CompletableFuture.failedFuture(failure);
-                } else if (next == null) {
-                  throw Refusal.tooMuchWork();
-                }
-                return next.execute(bytes, refusable, execute);
-              });
+          .exceptionallyCompose(failure -> {
+            if (!(Refusal.cause(failure) instanceof WorkBudget.Spent)) {
+              return CompletableFuture.failedFuture(failure);
+            } else if (next == null) {
+              throw Refusal.tooMuchWork();
+            }
+            return next.execute(bytes, refusable, execute);
+          });
     }
   }
 }

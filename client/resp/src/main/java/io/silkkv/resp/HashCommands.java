@@ -111,15 +111,14 @@ final class HashCommands {
   private static List<Reply> all(Draft keys, Args args, boolean fields, boolean values) {
     List<Reply> found = new ArrayList<>();
     keys.hash(args.get(1))
-        .forEach(
-            (field, value) -> {
-              if (fields) {
-                found.add(keys.bulk(field));
-              }
-              if (values) {
-                found.add(keys.bulk(value));
-              }
-            });
+        .forEach((field, value) -> {
+          if (fields) {
+            found.add(keys.bulk(field));
+          }
+          if (values) {
+            found.add(keys.bulk(value));
+          }
+        });
     return found;
   }
 

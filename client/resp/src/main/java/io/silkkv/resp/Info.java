@@ -99,16 +99,15 @@ final class Info {
   private static List<String> commandStats(RespMetrics metrics) {
     List<String> lines = new ArrayList<>(List.of("Commandstats"));
     new TreeMap<>(metrics.calls())
-        .forEach(
-            (name, calls) ->
-                lines.add(
-                    String.format(
-                        Locale.ROOT,
-                        "cmdstat_%s:calls=%d,usec=%d,usec_per_call=%.2f",
-                        name,
-                        calls.count,
-                        calls.micros,
-                        (double) calls.micros / calls.count)));
+        .forEach((name, calls) ->
+            lines.add(
+                String.format(
+                    Locale.ROOT,
+                    "cmdstat_%s:calls=%d,usec=%d,usec_per_call=%.2f",
+                    name,
+                    calls.count,
+                    calls.micros,
+                    (double) calls.micros / calls.count)));
     return lines;
   }
 
@@ -117,16 +116,15 @@ final class Info {
     if (census != null) {
       census
           .databases()
-          .forEach(
-              (number, count) ->
-                  lines.add(
-                      String.format(
-                          Locale.ROOT,
-                          "db%d:keys=%d,expires=%d,avg_ttl=%d",
-                          number,
-                          count.keys,
-                          count.expiring,
-                          count.ttlMillis / Math.max(1, count.expiring))));
+          .forEach((number, count) ->
+              lines.add(
+                  String.format(
+                      Locale.ROOT,
+                      "db%d:keys=%d,expires=%d,avg_ttl=%d",
+                      number,
+                      count.keys,
+                      count.expiring,
+                      count.ttlMillis / Math.max(1, count.expiring))));
     }
     return lines;
   }

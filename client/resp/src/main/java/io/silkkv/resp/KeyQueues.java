@@ -186,12 +186,11 @@ final class KeyQueues {
     var unused =
         rounds
             .apply(jobs)
-            .whenComplete(
-                (done, failure) -> {
-                  gate.calls -= weight;
-                  round.forEach(this::leave);
-                  schedule();
-                });
+            .whenComplete((done, failure) -> {
+              gate.calls -= weight;
+              round.forEach(this::leave);
+              schedule();
+            });
   }
 
   private void leave(Batch batch) {

@@ -187,15 +187,14 @@ final class KeyTurns {
     var unused =
         client
             .commit(batch.withoutVersions())
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure == null) {
-                    ticket.written = true;
-                    poll();
-                  } else {
-                    suspend(failure);
-                  }
-                });
+            .whenComplete((result, failure) -> {
+              if (failure == null) {
+                ticket.written = true;
+                poll();
+              } else {
+                suspend(failure);
+              }
+            });
     return ticket.granted;
   }
 

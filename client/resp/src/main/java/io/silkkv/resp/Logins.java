@@ -84,17 +84,16 @@ final class Logins {
     return entry
         .opened
         .thenCompose(Keyspace::greet)
-        .handle(
-            (known, failure) -> {
-              if (failure == null) {
-                entry.accepted = true;
-                return entry;
-              }
-              boolean wrong = Refusal.cause(failure) instanceof KvException.AccessDenied;
-              entry.accepted &= !wrong;
-              leave(entry);
-              throw wrong ? wrongToken() : new CompletionException(Refusal.cause(failure));
-            });
+        .handle((known, failure) -> {
+          if (failure == null) {
+            entry.accepted = true;
+            return entry;
+          }
+          boolean wrong = Refusal.cause(failure) instanceof KvException.AccessDenied;
+          entry.accepted &= !wrong;
+          leave(entry);
+          throw wrong ? wrongToken() : new CompletionException(Refusal.cause(failure));
+        });
   }
 
   void leave(Entry entry) {
@@ -129,19 +128,18 @@ final class Logins {
         .withDeadline(PROBE_DEADLINE)
         .get(Bytes.of(shared.settings().databases().first().stored("?")))
         .thenAccept(any -> {})
-        .exceptionallyCompose(
-            failure -> {
-              boolean denied =
-                  Refusal.has(failure, ErrorReason.PERMISSION_DENIED)
-                      || (Refusal.has(failure, ErrorReason.UNAUTHENTICATED)
-                          && shared.settings().login() != Login.OFF);
-              if (!denied) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              return clients.size() == 1
-                  ? CompletableFuture.completedFuture(null)
-                  : probe(clients.subList(1, clients.size()));
-            });
+        .exceptionallyCompose(failure -> {
+          boolean denied =
+              Refusal.has(failure, ErrorReason.PERMISSION_DENIED)
+                  || (Refusal.has(failure, ErrorReason.UNAUTHENTICATED)
+                      && shared.settings().login() != Login.OFF);
+          if (!denied) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          return clients.size() == 1
+              ? CompletableFuture.completedFuture(null)
+              : probe(clients.subList(1, clients.size()));
+        });
   }
 
   /** Ends when all clients are closed. */

@@ -100,7 +100,7 @@ final class LuaProcess {
     words.add(System.getProperty("java.home") + "/bin/java");
     words.addAll(JVM_FLAGS);
     words.add("--enable-native-access=ALL-UNNAMED");
-words.addAll(List.of("-Djava.io.tmpdir=" + dir, "-Duser.home=" + dir, LuaMain.class.getName()));
+    words.addAll(List.of("-Djava.io.tmpdir=" + dir, "-Duser.home=" + dir, LuaMain.class.getName()));
     var command = new ProcessBuilder(words).directory(dir.toFile());
     // The gateway's environment may hold a token. The JVM needs the locale to decode file names.
     Map<String, String> environment = command.environment();

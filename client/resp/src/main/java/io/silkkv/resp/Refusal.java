@@ -137,20 +137,18 @@ final class Refusal extends RuntimeException {
   static boolean isClusterGone(Throwable failure) {
     Throwable call = cause(failure);
     return Stream.of(call, call.getCause())
-        .anyMatch(
-            each ->
-                each instanceof KvException.InvalidRequest refused
-                    && "clusterId".equals(refused.field()));
+        .anyMatch(each ->
+            each instanceof KvException.InvalidRequest refused
+                && "clusterId".equals(refused.field()));
   }
 
   /** Completes with false instead of failing if the user lacks the permission for a call. */
   static CompletableFuture<Boolean> ifPermitted(CompletableFuture<?> call) {
     return call.thenApply(done -> true)
-        .exceptionallyCompose(
-            failure ->
-                has(failure, ErrorReason.PERMISSION_DENIED)
-                    ? CompletableFuture.completedFuture(false)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            has(failure, ErrorReason.PERMISSION_DENIED)
+                ? CompletableFuture.completedFuture(false)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** The reply for any failure. Only {@code UNKNOWN} leaves open whether data has changed. */

@@ -127,11 +127,10 @@ final class RoundAttempt {
                     script.connection,
                     bytes,
                     () -> execute(read, new WorkBudget(ExecutionTiers.MAX_STEPS))))
-        .thenCompose(
-            executed ->
-                executed.missing().isEmpty()
-                    ? write(executed)
-                    : read(read.isEmpty() ? executed.missing() : keys));
+        .thenCompose(executed ->
+            executed.missing().isEmpty()
+                ? write(executed)
+                : read(read.isEmpty() ? executed.missing() : keys));
   }
 
   /** On any thread. */
@@ -185,17 +184,15 @@ final class RoundAttempt {
     return context
         .client()
         .commit(executed.batch())
-        .thenCompose(
-            result ->
-                result.applied()
-                    ? written(executed, result.counters())
-                    : CompletableFuture.completedFuture(Optional.<List<Reply>>empty()))
-        .exceptionallyCompose(
-            failure ->
-                Refusal.has(failure, ErrorReason.NOT_A_NUMBER)
-                        || Refusal.has(failure, ErrorReason.COUNTER_OVERFLOW)
-                    ? read(keys)
-                    : CompletableFuture.failedFuture(failure));
+        .thenCompose(result ->
+            result.applied()
+                ? written(executed, result.counters())
+                : CompletableFuture.completedFuture(Optional.<List<Reply>>empty()))
+        .exceptionallyCompose(failure ->
+            Refusal.has(failure, ErrorReason.NOT_A_NUMBER)
+                    || Refusal.has(failure, ErrorReason.COUNTER_OVERFLOW)
+                ? read(keys)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private CompletableFuture<Optional<List<Reply>>> written(
@@ -210,10 +207,9 @@ final class RoundAttempt {
     return context
         .shared()
         .tiers()
-        .executeAgain(
-            effort -> {
-              Draft counted = draft.rewound(counters, effort);
-              return Optional.of(jobs.stream().map(job -> job.run(counted)).toList());
-            });
+        .executeAgain(effort -> {
+          Draft counted = draft.rewound(counters, effort);
+          return Optional.of(jobs.stream().map(job -> job.run(counted)).toList());
+        });
   }
 }

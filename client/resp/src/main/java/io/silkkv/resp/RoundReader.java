@@ -106,17 +106,15 @@ final class RoundReader {
     return (rest.isEmpty()
             ? CompletableFuture.<Void>completedFuture(null)
             : fetch.apply(rest).thenAccept(fetched -> fetched.forEach(values::put)))
-        .thenCompose(
-            fetched ->
-                CompletableFuture.allOf(
-                    cached.entrySet().stream()
-                        .map(copy -> confirm(copy.getKey(), copy.getValue(), values))
-                        .toArray(CompletableFuture<?>[]::new)))
-        .thenCompose(
-            asked ->
-                values.byKey.size() == keys.size()
-                    ? CompletableFuture.completedFuture(values.byKey)
-                    : fetch.apply(keys));
+        .thenCompose(fetched ->
+            CompletableFuture.allOf(
+                cached.entrySet().stream()
+                    .map(copy -> confirm(copy.getKey(), copy.getValue(), values))
+                    .toArray(CompletableFuture<?>[]::new)))
+        .thenCompose(asked ->
+            values.byKey.size() == keys.size()
+                ? CompletableFuture.completedFuture(values.byKey)
+                : fetch.apply(keys));
   }
 
   /**
@@ -125,20 +123,19 @@ final class RoundReader {
   private CompletableFuture<Void> confirm(String key, FoundKey copy, Values values) {
     return client
         .page(new StoredRange(key, key + '\0').scan().keysOnly(), 1)
-        .handle(
-            (page, failure) -> {
-              if (failure != null && Refusal.has(failure, ErrorReason.DEADLINE_EXCEEDED)) {
-                throw new CompletionException(Refusal.cause(failure));
-              }
-              // After any other failure, the fetch works or gives the error that a get has.
-              List<KvEntry> entries = failure == null ? page.entries() : List.of();
-              if (!entries.isEmpty() && entries.get(0).version() == copy.version()) {
-                values.put(key, Optional.of(FoundKey.of(entries.get(0), copy.value(), true)));
-              } else {
-                cache.forget(reader, key);
-              }
-              return null;
-            });
+        .handle((page, failure) -> {
+          if (failure != null && Refusal.has(failure, ErrorReason.DEADLINE_EXCEEDED)) {
+            throw new CompletionException(Refusal.cause(failure));
+          }
+          // After any other failure, the fetch works or gives the error that a get has.
+          List<KvEntry> entries = failure == null ? page.entries() : List.of();
+          if (!entries.isEmpty() && entries.get(0).version() == copy.version()) {
+            values.put(key, Optional.of(FoundKey.of(entries.get(0), copy.value(), true)));
+          } else {
+            cache.forget(reader, key);
+          }
+          return null;
+        });
   }
 
   private Optional<FoundKey> fetched(String key, Optional<KvEntry> entry) {
@@ -174,17 +171,14 @@ final class RoundReader {
     // Sorted, a batch spans few shards.
     List<String> sorted = keys.stream().sorted().toList();
     return inWaves(sorted, firstWave(sorted), this::inBatches, new Values())
-        .thenCompose(
-            first -> {
-              long[] versions =
-                  sorted.stream().map(first::get).mapToLong(Values::version).toArray();
-              return inWaves(sorted, first.nextWave(), this::inBatches, new Values())
-                  .thenCompose(
-                      second ->
-                          second.have(sorted, versions)
-                              ? CompletableFuture.completedFuture(second.byKey)
-                              : fetchSnapshot(keys, deadline));
-            });
+        .thenCompose(first -> {
+          long[] versions = sorted.stream().map(first::get).mapToLong(Values::version).toArray();
+          return inWaves(sorted, first.nextWave(), this::inBatches, new Values())
+              .thenCompose(second ->
+                  second.have(sorted, versions)
+                      ? CompletableFuture.completedFuture(second.byKey)
+                      : fetchSnapshot(keys, deadline));
+        });
   }
 
   /** Where all values are small, a further wave would only add a round trip. */
@@ -209,11 +203,8 @@ final class RoundReader {
   private CompletableFuture<Void> oneByOne(List<String> keys, Values values) {
     return CompletableFuture.allOf(
         keys.stream()
-            .map(
-                key ->
-                    client
-                        .get(Bytes.of(key))
-                        .thenAccept(entry -> values.put(key, fetched(key, entry))))
+            .map(key ->
+                client.get(Bytes.of(key)).thenAccept(entry -> values.put(key, fetched(key, entry))))
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -233,26 +224,24 @@ final class RoundReader {
       List<String> keys, long deadline) {
     return inOneCall(keys)
         .thenApply(values -> values.byKey)
-        .exceptionallyCompose(
-            failure -> {
-              if (!Refusal.has(failure, ErrorReason.BATCH_TOO_LARGE)) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              var result = lastInPieces.thenCompose(free -> new InPieces(keys, deadline).read());
-              lastInPieces = result.handle((values, failed) -> true);
-              return result;
-            });
+        .exceptionallyCompose(failure -> {
+          if (!Refusal.has(failure, ErrorReason.BATCH_TOO_LARGE)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          var result = lastInPieces.thenCompose(free -> new InPieces(keys, deadline).read());
+          lastInPieces = result.handle((values, failed) -> true);
+          return result;
+        });
   }
 
   private CompletableFuture<Values> inOneCall(List<String> keys) {
     return client
         .snapshotGet(keys.stream().map(Bytes::of).toList())
-        .thenApply(
-            entries -> {
-              var values = new Values();
-              fetched(keys, entries, values);
-              return values;
-            });
+        .thenApply(entries -> {
+          var values = new Values();
+          fetched(keys, entries, values);
+          return values;
+        });
   }
 
   private static final class Values {
@@ -328,11 +317,10 @@ final class RoundReader {
       }
       changed = false;
       return inOneCall(List.copyOf(between))
-          .thenCompose(
-              moment -> {
-                moment.byKey.forEach(values::put);
-                return pass(keys.stream().filter(key -> !between.contains(key)).toList());
-              })
+          .thenCompose(moment -> {
+            moment.byKey.forEach(values::put);
+            return pass(keys.stream().filter(key -> !between.contains(key)).toList());
+          })
           .thenCompose(
               done -> changed ? confirm() : CompletableFuture.completedFuture(values.byKey));
     }
@@ -346,21 +334,19 @@ final class RoundReader {
       }
       int count = Math.min(pieceKeys, rest.size());
       return inOneCall(rest.subList(0, count))
-          .thenApply(
-              piece -> {
-                piece.byKey.forEach(this::compare);
-                if (piece.bytes < Limits.REPLY_BYTES / 4) {
-                  pieceKeys = Math.max(pieceKeys, 2 * count);
-                }
-                return rest.subList(count, rest.size());
-              })
-          .exceptionallyCompose(
-              failure -> {
-                pieceKeys = count / 2;
-                return count > 1 && Refusal.has(failure, ErrorReason.BATCH_TOO_LARGE)
-                    ? CompletableFuture.completedFuture(rest)
-                    : CompletableFuture.failedFuture(failure);
-              })
+          .thenApply(piece -> {
+            piece.byKey.forEach(this::compare);
+            if (piece.bytes < Limits.REPLY_BYTES / 4) {
+              pieceKeys = Math.max(pieceKeys, 2 * count);
+            }
+            return rest.subList(count, rest.size());
+          })
+          .exceptionallyCompose(failure -> {
+            pieceKeys = count / 2;
+            return count > 1 && Refusal.has(failure, ErrorReason.BATCH_TOO_LARGE)
+                ? CompletableFuture.completedFuture(rest)
+                : CompletableFuture.failedFuture(failure);
+          })
           .thenCompose(this::pass);
     }
 

@@ -65,11 +65,10 @@ final class Rounds {
     List<String> keys = JobBatch.keysOf(jobs);
     var attempt = new RoundAttempt(context, jobs, keys, deadline);
     return (JobBatch.onlyRead(jobs) ? attempt.run() : inTurn(attempt, keys, losses))
-        .thenCompose(
-            replies ->
-                replies.isEmpty()
-                    ? retry(jobs, keys, deadline, losses + 1)
-                    : answer(jobs, replies.get()))
+        .thenCompose(replies ->
+            replies.isEmpty()
+                ? retry(jobs, keys, deadline, losses + 1)
+                : answer(jobs, replies.get()))
         .exceptionallyCompose(failure -> recover(jobs, deadline, Refusal.cause(failure)));
   }
 
@@ -87,14 +86,11 @@ final class Rounds {
       RoundAttempt attempt, List<String> keys, int losses) {
     return turns
         .await(keys, losses >= LOSSES_TO_QUEUE)
-        .thenCompose(
-            turn ->
-                attempt
-                    .run()
-                    .whenComplete(
-                        (replies, failure) ->
-                            turn.end(
-                                attempt.wasConditional(), failure == null && replies.isEmpty())));
+        .thenCompose(turn ->
+            attempt
+                .run()
+                .whenComplete((replies, failure) ->
+                    turn.end(attempt.wasConditional(), failure == null && replies.isEmpty())));
   }
 
   private CompletableFuture<Void> retry(
@@ -114,12 +110,11 @@ final class Rounds {
   private CompletableFuture<Void> inHalves(List<Job> jobs, long deadline, int losses) {
     int half = jobs.size() / 2;
     return run(jobs.subList(0, half), deadline, losses)
-        .thenCompose(
-            done ->
-                run(
-                    jobs.subList(half, jobs.size()),
-                    jobs.get(half - 1).madeProgress() ? newDeadline() : deadline,
-                    losses));
+        .thenCompose(done ->
+            run(
+                jobs.subList(half, jobs.size()),
+                jobs.get(half - 1).madeProgress() ? newDeadline() : deadline,
+                losses));
   }
 
   private CompletableFuture<Void> recover(List<Job> jobs, long deadline, Throwable failure) {
@@ -161,11 +156,10 @@ final class Rounds {
     shared.metrics().splitDelete();
     List<Job> halves = whole.halves.get();
     return delete(halves.get(0))
-        .thenCompose(
-            first ->
-                first.isError()
-                    ? CompletableFuture.completedFuture(first)
-                    : delete(halves.get(1)).thenApply(second -> total(first, second)))
+        .thenCompose(first ->
+            first.isError()
+                ? CompletableFuture.completedFuture(first)
+                : delete(halves.get(1)).thenApply(second -> total(first, second)))
         .thenAccept(whole.reply::complete);
   }
 

@@ -90,11 +90,10 @@ final class Scans {
     Filter filter = Filter.parse(args, 2);
     var page = new Page(database, filter, filter.count());
     return page.read(cursor == 0 ? "" : cursors.key(cursor))
-        .thenApply(
-            keys ->
-                Reply.array(
-                    Reply.bulk(Long.toString(page.next == null ? 0 : cursors.remember(page.next))),
-                    keys));
+        .thenApply(keys ->
+            Reply.array(
+                Reply.bulk(Long.toString(page.next == null ? 0 : cursors.remember(page.next))),
+                keys));
   }
 
   private CompletableFuture<Reply> keys(Database database, Glob glob) {
@@ -122,9 +121,8 @@ final class Scans {
             databases.stream()
                 .map(database -> Refusal.ifPermitted(delete(database)))
                 .toArray(CompletableFuture<?>[]::new))
-        .handle(
-            (done, failure) ->
-                failure == null ? Reply.OK : Refusal.partlyDeleted(Refusal.replyTo(failure)));
+        .handle((done, failure) ->
+            failure == null ? Reply.OK : Refusal.partlyDeleted(Refusal.replyTo(failure)));
   }
 
   private CompletableFuture<?> delete(Database database) {
@@ -164,13 +162,12 @@ final class Scans {
               .map(scan -> left == Long.MAX_VALUE ? scan : scan.limit(left + 1))
               .toList();
       return ScanReader.read(client, shared, scans, this::add)
-          .thenApply(
-              whole -> {
-                if (bytes > Reply.MAX_BYTES) {
-                  throw Refusal.replyTooLarge();
-                }
-                return Reply.array(keys);
-              });
+          .thenApply(whole -> {
+            if (bytes > Reply.MAX_BYTES) {
+              throw Refusal.replyTooLarge();
+            }
+            return Reply.array(keys);
+          });
     }
 
     private boolean add(KvEntry entry) {

@@ -30,9 +30,8 @@ final class ScriptCommands {
     return new RedisCommand(
         name,
         -3,
-        new RedisCommand.Prepared(
-            (session, args) ->
-                prepare(session, args, word -> finder.apply(ScriptStore.of(session), word))));
+        new RedisCommand.Prepared((session, args) ->
+            prepare(session, args, word -> finder.apply(ScriptStore.of(session), word))));
   }
 
   private static RedisCommand.OnKeys prepare(
@@ -62,11 +61,10 @@ final class ScriptCommands {
         .shared()
         .scripts()
         .execute(session, 0, () -> Scripts.worker().compile(script).value())
-        .thenCompose(
-            compiled ->
-                compiled.isError()
-                    ? CompletableFuture.completedFuture(compiled)
-                    : store.add(script).thenApplyAsync(Reply::bulk, session.shared().loop()));
+        .thenCompose(compiled ->
+            compiled.isError()
+                ? CompletableFuture.completedFuture(compiled)
+                : store.add(script).thenApplyAsync(Reply::bulk, session.shared().loop()));
   }
 
   private static CompletableFuture<Reply> exists(Session session, Args args) {

@@ -221,17 +221,16 @@ final class Session {
     committingBytes += bytes;
     boolean selects = ending.database() != database;
     return submit(job)
-        .thenApply(
-            reply -> {
-              committingBytes -= bytes;
-              if (selects && !reply.equals(Reply.NIL_ARRAY)) {
-                database = reply.isError() ? null : ending.database();
-              }
-              if (guard != null) {
-                guard.end();
-              }
-              return reply;
-            });
+        .thenApply(reply -> {
+          committingBytes -= bytes;
+          if (selects && !reply.equals(Reply.NIL_ARRAY)) {
+            database = reply.isError() ? null : ending.database();
+          }
+          if (guard != null) {
+            guard.end();
+          }
+          return reply;
+        });
   }
 
   QueuedTransaction inTransaction(String command) {
@@ -266,14 +265,13 @@ final class Session {
   CompletableFuture<Void> logIn(String token) {
     return logins
         .enter(token)
-        .thenAccept(
-            entry -> {
-              logOut();
-              login = entry;
-              if (closed) {
-                logOut();
-              }
-            });
+        .thenAccept(entry -> {
+          logOut();
+          login = entry;
+          if (closed) {
+            logOut();
+          }
+        });
   }
 
   private void logOut() {

@@ -61,11 +61,10 @@ final class WatchRegistry {
                 return Reply.OK;
               });
       var unused =
-          job.reply.thenAccept(
-              reply -> {
-                broken |= reply.isError();
-                seen.forEach(this::remember);
-              });
+          job.reply.thenAccept(reply -> {
+            broken |= reply.isError();
+            seen.forEach(this::remember);
+          });
       return job;
     }
 

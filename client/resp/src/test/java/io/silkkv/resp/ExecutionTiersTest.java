@@ -44,12 +44,11 @@ class ExecutionTiersTest {
     var begun = new CompletableFuture<Void>();
     Function<WorkBudget, String> stuck =
         taking(steps)
-            .andThen(
-                thread -> {
-                  begun.complete(null);
-                  gate.join();
-                  return thread;
-                });
+            .andThen(thread -> {
+              begun.complete(null);
+              gate.join();
+              return thread;
+            });
     CompletableFuture<String> played = start(() -> tiers.execute(bytes, stuck));
     begun.join();
     return played;

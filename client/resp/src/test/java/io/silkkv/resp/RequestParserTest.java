@@ -81,12 +81,9 @@ class RequestParserTest {
     RandomGenerator random = seeded.random();
     for (int round = 0; round < 20_000; round++) {
       List<Args> sent =
-          Stream.generate(
-                  () ->
-                      new Args(
-                          Stream.generate(() -> noise(random))
-                              .limit(1L + random.nextInt(4))
-                              .toList()))
+          Stream.generate(() ->
+                  new Args(
+                      Stream.generate(() -> noise(random)).limit(1L + random.nextInt(4)).toList()))
               .limit(3)
               .toList();
       var bytes = new StringBuilder();

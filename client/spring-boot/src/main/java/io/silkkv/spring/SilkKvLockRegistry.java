@@ -204,12 +204,10 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
       holds.put(owner(), new Hold(lock, turn, 1, false));
       var unused =
           lock.lost()
-              .thenAccept(
-                  why -> {
-                    turn.end();
-                    LOG.warn(
-                        "A lock under " + prefix + " is lost: " + withoutKey(String.valueOf(why)));
-                  });
+              .thenAccept(why -> {
+                turn.end();
+                LOG.warn("A lock under " + prefix + " is lost: " + withoutKey(String.valueOf(why)));
+              });
     }
 
     /** A leader election swallows each failure, and tries again many times a second. */

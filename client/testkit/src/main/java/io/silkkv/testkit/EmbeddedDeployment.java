@@ -83,18 +83,16 @@ final class EmbeddedDeployment implements Deployment {
   private void onAllNodes(Step step) throws Exception {
     List<Exception> failures = new CopyOnWriteArrayList<>();
     List<Thread> threads = new ArrayList<>();
-    nodes.forEach(
-        (name, node) ->
-            threads.add(
-                new Thread(
-                    () ->
-                        failureOf(step, node)
-                            .ifPresent(
-                                failure -> {
-                                  failures.add(failure);
-                                  threads.forEach(Thread::interrupt);
-                                }),
-                    "silkkv-" + name)));
+    nodes.forEach((name, node) ->
+        threads.add(
+            new Thread(
+                () ->
+                    failureOf(step, node)
+                        .ifPresent(failure -> {
+                          failures.add(failure);
+                          threads.forEach(Thread::interrupt);
+                        }),
+                "silkkv-" + name)));
     threads.forEach(Thread::start);
     for (Thread thread : threads) {
       thread.join();

@@ -86,11 +86,10 @@ class EmbeddedSilkKvIT {
     await()
         .atMost(PATIENT)
         .pollInSameThread()
-        .untilAsserted(
-            () ->
-                assertThat(Thread.getAllStackTraces().keySet())
-                    .filteredOn(thread -> !thread.isDaemon())
-                    .isSubsetOf(threads));
+        .untilAsserted(() ->
+            assertThat(Thread.getAllStackTraces().keySet())
+                .filteredOn(thread -> !thread.isDaemon())
+                .isSubsetOf(threads));
   }
 
   @Test

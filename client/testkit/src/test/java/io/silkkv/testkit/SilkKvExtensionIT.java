@@ -57,10 +57,9 @@ class SilkKvExtensionIT {
   void aFaultStopsTheNodeAndFailsTheTestButTheJvmLives() {
     assertThat(run(LosesItsDisk.class).getFailures())
         .singleElement()
-        .satisfies(
-            failure ->
-                assertThat(failure.getException())
-                    .hasMessageStartingWith("the embedded SilkKV node has stopped itself"));
+        .satisfies(failure ->
+            assertThat(failure.getException())
+                .hasMessageStartingWith("the embedded SilkKV node has stopped itself"));
   }
 
   @Test
@@ -143,12 +142,11 @@ class SilkKvExtensionIT {
           // Threads of a failing node may end with exceptions.
           .dontCatchUncaughtExceptions()
           .atMost(PATIENT)
-          .untilAsserted(
-              () -> {
-                assertThatThrownBy(() -> client.put("a", "1".repeat(4096)))
-                    .isInstanceOf(KvException.class);
-                assertThat(node.fault()).isPresent();
-              });
+          .untilAsserted(() -> {
+            assertThatThrownBy(() -> client.put("a", "1".repeat(4096)))
+                .isInstanceOf(KvException.class);
+            assertThat(node.fault()).isPresent();
+          });
     }
   }
 }

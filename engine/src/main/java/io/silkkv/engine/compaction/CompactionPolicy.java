@@ -151,10 +151,8 @@ final class CompactionPolicy {
     List<Candidate> due =
         zero.groups().stream()
             .flatMap(group -> Stream.ofNullable(judge(group)))
-            .filter(
-                next ->
-                    next.job().inputs().stream()
-                        .noneMatch(run -> now.noSpace().contains(run.number())))
+            .filter(next ->
+                next.job().inputs().stream().noneMatch(run -> now.noSpace().contains(run.number())))
             .toList();
     return due.stream()
         .filter(next -> now.allows(next.job()))

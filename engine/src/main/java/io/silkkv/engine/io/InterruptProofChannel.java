@@ -128,11 +128,10 @@ final class InterruptProofChannel implements AutoCloseable {
 
   /** Cuts the file. */
   void truncate(long size) throws IOException {
-    proceed(
-        current -> {
-          current.truncate(size);
-          return 0;
-        });
+    proceed(current -> {
+      current.truncate(size);
+      return 0;
+    });
   }
 
   /** Writes all remaining bytes of the buffer to {@code offset} of the file. */

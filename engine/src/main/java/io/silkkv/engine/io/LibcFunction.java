@@ -39,7 +39,10 @@ public final class LibcFunction {
    */
   public static LibcFunction of(String name, MemoryLayout result, MemoryLayout... parameters) {
     return new LibcFunction(
-        link(name, FunctionDescriptor.of(result, parameters), Linker.Option.captureCallState("errno"))
+        link(
+                name,
+                FunctionDescriptor.of(result, parameters),
+                Linker.Option.captureCallState("errno"))
             .asSpreader(Object[].class, parameters.length)
             .asType(MethodType.methodType(long.class, MemorySegment.class, Object[].class)));
   }

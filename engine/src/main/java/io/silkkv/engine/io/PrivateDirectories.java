@@ -15,7 +15,7 @@ public final class PrivateDirectories {
   @CanIgnoreReturnValue
   public static Path create(Path directory) throws IOException {
     return Files.createDirectories(directory, mode(directory));
-}
+  }
 
   /** Creates a directory that must not exist, in one that must. */
   @CanIgnoreReturnValue

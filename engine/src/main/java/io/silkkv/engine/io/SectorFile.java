@@ -1,12 +1,13 @@
 package io.silkkv.engine.io;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
+
 import static java.lang.foreign.ValueLayout.ADDRESS;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.Arena;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.FileSystems;
@@ -169,7 +170,8 @@ final class SectorFile implements DirectReads {
     static Status of(int descriptor, Arena arena) {
       // If the call fails, it stays zero, so nothing is known.
       MemorySegment status = arena.allocate(BYTES, Long.BYTES);
-      Calls.STATX.call(descriptor, arena.allocateFrom(""), OF_DESCRIPTOR, WANT_SIZE | WANT_UNITS, status);
+      Calls.STATX.call(
+          descriptor, arena.allocateFrom(""), OF_DESCRIPTOR, WANT_SIZE | WANT_UNITS, status);
       int offsetUnit = status.get(JAVA_INT, OFFSET_UNIT);
       boolean fits =
           (status.get(JAVA_INT, KNOWN) & WANT_UNITS) != 0
@@ -182,8 +184,10 @@ final class SectorFile implements DirectReads {
   /** Linked at their first use, because other systems lack some. */
   private static final class Calls {
     static final LibcFunction OPEN = LibcFunction.of("open", JAVA_INT, ADDRESS, JAVA_INT);
-    static final LibcFunction STATX = LibcFunction.of("statx", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS);
-    static final LibcFunction PREAD = LibcFunction.of("pread", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_LONG);
+    static final LibcFunction STATX =
+        LibcFunction.of("statx", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS);
+    static final LibcFunction PREAD =
+        LibcFunction.of("pread", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_LONG);
     static final LibcFunction CLOSE = LibcFunction.of("close", JAVA_INT, JAVA_INT);
 
     private Calls() {}

@@ -1,5 +1,4 @@
 package io.silkkv.engine.io;
-import java.nio.file.OpenOption;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.EOFException;
@@ -7,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -116,20 +116,18 @@ final class UncachedChannel implements DirectReads {
   @Override
   public void readAtLeast(int needed, ByteBuffer target, long offset) throws IOException {
     int limit = target.limit();
-    transfer(
-        current -> {
-          target.clear().limit(limit);
-          current.readAtLeast(needed, target, offset);
-        });
+    transfer(current -> {
+      target.clear().limit(limit);
+      current.readAtLeast(needed, target, offset);
+    });
   }
 
   /** Writes a buffer from its start to its limit. */
   void writeFully(ByteBuffer source, long offset) throws IOException {
-    transfer(
-        current -> {
-          source.rewind();
-          current.writeFully(source, offset);
-        });
+    transfer(current -> {
+      source.rewind();
+      current.writeFully(source, offset);
+    });
   }
 
   void truncate(long size) throws IOException {
@@ -215,7 +213,8 @@ final class UncachedChannel implements DirectReads {
 
   private static OpenOption extendedOption(String name) {
     try {
-      return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption").getField(name).get(null);
+      return (OpenOption)
+          Class.forName("com.sun.nio.file.ExtendedOpenOption").getField(name).get(null);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("this JVM lacks the module jdk.unsupported", e);
     }

@@ -67,12 +67,11 @@ public final class RangeDeletions {
       newest.put(each.end(), behind == null ? 0 : behind.getValue());
     }
     List<Fragment> fragments = new ArrayList<>();
-    newest.forEach(
-        (start, sequence) -> {
-          if (sequence != 0) {
-            fragments.add(Fragment.of(start, newest.higherKey(start), sequence));
-          }
-        });
+    newest.forEach((start, sequence) -> {
+      if (sequence != 0) {
+        fragments.add(Fragment.of(start, newest.higherKey(start), sequence));
+      }
+    });
     return of(fragments);
   }
 
@@ -188,12 +187,11 @@ public final class RangeDeletions {
 
   private Stream<RangeDeletion> stream() {
     return fragments.stream()
-        .flatMap(
-            each -> {
-              Slice end = each.end();
-              return Arrays.stream(each.sequences())
-                  .mapToObj(sequence -> new RangeDeletion(each.start(), end, sequence));
-            });
+        .flatMap(each -> {
+          Slice end = each.end();
+          return Arrays.stream(each.sequences())
+              .mapToObj(sequence -> new RangeDeletion(each.start(), end, sequence));
+        });
   }
 
   /** The newest deletion of a key that is not newer than a limit; 0 when there is none. */

@@ -239,13 +239,12 @@ public final class PublishedState {
 
   /** Puts an empty memtable in front; takes over the caller's reference. By the single writer. */
   public void rotate(MemTable fresh) {
-    replace(
-        state -> {
-          List<MemTable> memtables = new ArrayList<>();
-          memtables.add(fresh);
-          memtables.addAll(state.memtables());
-          return state.with(memtables, state.ingested(), state.version());
-        });
+    replace(state -> {
+      List<MemTable> memtables = new ArrayList<>();
+      memtables.add(fresh);
+      memtables.addAll(state.memtables());
+      return state.with(memtables, state.ingested(), state.version());
+    });
     fresh.release();
   }
 
@@ -254,12 +253,11 @@ public final class PublishedState {
    * the single writer.
    */
   public void ingest(TableFile table) {
-    replace(
-        state -> {
-          List<TableFile> ingested = new ArrayList<>(state.ingested());
-          ingested.add(0, table);
-          return state.with(state.memtables(), ingested, state.version());
-        });
+    replace(state -> {
+      List<TableFile> ingested = new ArrayList<>(state.ingested());
+      ingested.add(0, table);
+      return state.with(state.memtables(), ingested, state.version());
+    });
     table.release();
   }
 
@@ -288,14 +286,13 @@ public final class PublishedState {
 
   /** Replaces the version, and releases a memtable and a staged table whose content is in it. */
   public void install(Version next, @Nullable MemTable flushed, @Nullable TableFile linked) {
-    replace(
-        state -> {
-          List<MemTable> memtables = new ArrayList<>(state.memtables());
-          memtables.removeIf(memtable -> memtable == flushed);
-          List<TableFile> ingested = new ArrayList<>(state.ingested());
-          ingested.remove(linked);
-          return state.with(memtables, ingested, next);
-        });
+    replace(state -> {
+      List<MemTable> memtables = new ArrayList<>(state.memtables());
+      memtables.removeIf(memtable -> memtable == flushed);
+      List<TableFile> ingested = new ArrayList<>(state.ingested());
+      ingested.remove(linked);
+      return state.with(memtables, ingested, next);
+    });
   }
 
   private void replace(Function<ReadState, ReadState> change) {

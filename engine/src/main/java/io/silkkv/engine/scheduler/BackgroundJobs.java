@@ -116,14 +116,12 @@ public final class BackgroundJobs implements AutoCloseable {
   public static BackgroundJobs forProcessors(int processors) {
     long affordable = Math.max(4, Runtime.getRuntime().maxMemory() / HEAP_PER_THREAD);
     int quarter = (int) Math.min(processors / 4, affordable);
-    return start(
-        pool ->
-            switch (pool) {
-              case FLUSH, L0, BACKLOG ->
-                  Math.max(quarter, Math.max(2, Math.min(processors / 2, 4)));
-              case DEEP -> Math.max(2, quarter);
-              default -> 1;
-            });
+    return start(pool ->
+        switch (pool) {
+          case FLUSH, L0, BACKLOG -> Math.max(quarter, Math.max(2, Math.min(processors / 2, 4)));
+          case DEEP -> Math.max(2, quarter);
+          default -> 1;
+        });
   }
 
   private static BackgroundJobs start(ToIntFunction<JobPool> threadsOf) {

@@ -173,9 +173,8 @@ final class CgroupCpu {
     Optional<Path> own =
         membership.stream()
             .map(line -> line.split(":", 3))
-            .filter(
-                fields ->
-                    fields.length == 3 && List.of(fields[1].split(",", -1)).contains(controller))
+            .filter(fields ->
+                fields.length == 3 && List.of(fields[1].split(",", -1)).contains(controller))
             .map(fields -> Path.of(fields[2]))
             .findFirst();
     String type = controller.isEmpty() ? "cgroup2 .*" : "cgroup .*," + controller + "(,.*)?";

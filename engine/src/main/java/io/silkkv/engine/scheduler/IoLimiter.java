@@ -191,16 +191,15 @@ final class IoLimiter<L extends TokenPolicy> implements AutoCloseable {
     lock.lock();
     try {
       List<IoStatistics.Requests> statistics = new ArrayList<>();
-      tallies.forEach(
-          (why, tally) ->
-              statistics.add(
-                  new IoStatistics.Requests(
-                      why,
-                      tally.requests,
-                      tally.bytes,
-                      tally.waits,
-                      tally.waitedNanos,
-                      policy.waiting(why))));
+      tallies.forEach((why, tally) ->
+          statistics.add(
+              new IoStatistics.Requests(
+                  why,
+                  tally.requests,
+                  tally.bytes,
+                  tally.waits,
+                  tally.waitedNanos,
+                  policy.waiting(why))));
       return statistics;
     } finally {
       lock.unlock();

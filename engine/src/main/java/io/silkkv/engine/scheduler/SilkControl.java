@@ -373,21 +373,20 @@ final class SilkControl implements AutoCloseable {
 
   private void apply(IoAllocation next) {
     applied = next;
-    limiter.update(
-        (policy, now) -> {
-          policy.setRates(next.internal(), now);
-          policy.limitRequests(next.requests().internal(), now);
-          policy.sizeRequests(next.requestBytes(), now);
+    limiter.update((policy, now) -> {
+      policy.setRates(next.internal(), now);
+      policy.limitRequests(next.requests().internal(), now);
+      policy.sizeRequests(next.requestBytes(), now);
 
-          if (controlled.parts() != SilkOptions.Parts.BANDWIDTH_ONLY) {
-            policy.reserve(IoClass.FLUSH, next.flushFloor(), now);
-            policy.reserve(IoClass.L0, next.l0Floor(), now);
-            policy.setPaused(IoClass.DEEP, next.deepPaused());
-          }
-          if (controlled.parts() == SilkOptions.Parts.ALL) {
-            policy.limitCpu(next.cores(), now);
-          }
-        });
+      if (controlled.parts() != SilkOptions.Parts.BANDWIDTH_ONLY) {
+        policy.reserve(IoClass.FLUSH, next.flushFloor(), now);
+        policy.reserve(IoClass.L0, next.l0Floor(), now);
+        policy.setPaused(IoClass.DEEP, next.deepPaused());
+      }
+      if (controlled.parts() == SilkOptions.Parts.ALL) {
+        policy.limitCpu(next.cores(), now);
+      }
+    });
   }
 
   IoStatistics statistics(String policy) {

@@ -240,13 +240,12 @@ public final class EngineOption<T> extends Declaration<T> {
     return ValueType.form(
             "none, length:N (1 to 255) or until:BYTE (0 to 255)",
             text -> PrefixRule.parse(text, Integer::parseInt))
-        .writtenAs(
-            rule ->
-                switch (rule.kind()) {
-                  case NONE -> "none";
-                  case LENGTH -> "length:" + rule.parameter();
-                  case DELIMITER -> "until:" + rule.parameter();
-                });
+        .writtenAs(rule ->
+            switch (rule.kind()) {
+              case NONE -> "none";
+              case LENGTH -> "length:" + rule.parameter();
+              case DELIMITER -> "until:" + rule.parameter();
+            });
   }
 
   private static ValueType<List<Integer>> multipliers() {

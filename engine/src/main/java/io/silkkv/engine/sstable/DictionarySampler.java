@@ -72,15 +72,14 @@ final class DictionarySampler {
   private List<byte[]> samples() {
     List<byte[]> samples = new ArrayList<>();
     BlockBuilder block = new BlockBuilder(options.restartInterval(), options.blockBytes());
-    forEach(
-        (key, sequence, kind, value, newKey) -> {
-          block.add(key, sequence, kind, value);
-          if (block.sizeBytes() >= options.blockBytes()) {
-            ByteSink contents = block.finish();
-            samples.add(Slice.wrap(contents.array(), 0, contents.size()).toByteArray());
-            block.reset();
-          }
-        });
+    forEach((key, sequence, kind, value, newKey) -> {
+      block.add(key, sequence, kind, value);
+      if (block.sizeBytes() >= options.blockBytes()) {
+        ByteSink contents = block.finish();
+        samples.add(Slice.wrap(contents.array(), 0, contents.size()).toByteArray());
+        block.reset();
+      }
+    });
     return samples;
   }
 

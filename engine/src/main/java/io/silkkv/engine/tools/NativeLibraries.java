@@ -3,7 +3,6 @@ package io.silkkv.engine.tools;
 import com.github.luben.zstd.util.Native;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-
 import io.silkkv.engine.sstable.Lz4;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +35,7 @@ public final class NativeLibraries {
   public static synchronized Path load(Path fallback) {
     if (loadedFrom == null) {
       Path directory = loadZstd(temporary(), fallback);
-      
+
       LOG.debug("LZ4 uses {}", Lz4.factory());
       loadedFrom = directory;
     }
@@ -74,8 +73,6 @@ public final class NativeLibraries {
           e);
     }
   }
-
-
 
   private static String reason(LinkageError e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");

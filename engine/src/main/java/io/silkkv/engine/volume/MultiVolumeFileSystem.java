@@ -101,12 +101,11 @@ public final class MultiVolumeFileSystem extends ForwardingFileSystem {
 
   private Map<TableVolume, Double> overlap(Map<Path, Double> neighbours) {
     Map<TableVolume, Double> overlap = new HashMap<>();
-    neighbours.forEach(
-        (path, share) -> {
-          PooledTable table = openedAs(path);
-          List<PoolFile> copies = table == null ? List.of() : table.copies();
-          copies.forEach(copy -> overlap.merge(copy.volume(), share / copies.size(), Double::sum));
-        });
+    neighbours.forEach((path, share) -> {
+      PooledTable table = openedAs(path);
+      List<PoolFile> copies = table == null ? List.of() : table.copies();
+      copies.forEach(copy -> overlap.merge(copy.volume(), share / copies.size(), Double::sum));
+    });
     return overlap;
   }
 

@@ -25,14 +25,13 @@ final class PreloadedBlocksTest {
   /** Uses the first blocks of a file, and returns how many are here. */
   private long use(long file, int blocks) {
     return IntStream.range(0, blocks)
-        .filter(
-            i -> {
-              Block block = cache.peek(file, i);
-              if (block != null) {
-                block.release();
-              }
-              return block != null;
-            })
+        .filter(i -> {
+          Block block = cache.peek(file, i);
+          if (block != null) {
+            block.release();
+          }
+          return block != null;
+        })
         .count();
   }
 

@@ -227,9 +227,8 @@ final class ModelTree {
       blobBytes.put(ownBlob, referred.get(ownBlob));
     }
     List<BlobFileUsage> shares = new ArrayList<>();
-    referred.forEach(
-        (blob, live) ->
-            shares.add(new BlobFileUsage(blob, blobBytes.get(blob), blobBytes.get(blob), live)));
+    referred.forEach((blob, live) ->
+        shares.add(new BlobFileUsage(blob, blobBytes.get(blob), blobBytes.get(blob), live)));
     return new TableMetadata(
         number,
         cells.stream().mapToLong(Cell::tableBytes).sum(),

@@ -308,12 +308,11 @@ final class NodeModel {
                 ? queue.iterator().next()
                 : queue.stream()
                     .max(
-                        Comparator.comparingInt(
-                            each ->
-                                (int)
-                                    each.picker
-                                        .compactionBacklog()
-                                        .urgency(each.tree.levels(), options)))
+                        Comparator.comparingInt(each ->
+                            (int)
+                                each.picker
+                                    .compactionBacklog()
+                                    .urgency(each.tree.levels(), options)))
                     .orElseThrow();
         queue.remove(shard);
         start(shard, shard.picker.next(pool, seconds()));

@@ -20,11 +20,10 @@ class ForwardingFileSystemTest {
     for (Method method : contract.getMethods()) {
       assertThat(base.getDeclaredMethods())
           .as("%s of %s", method.getName(), base.getSimpleName())
-          .anyMatch(
-              own ->
-                  own.getName().equals(method.getName())
-                      && !Modifier.isAbstract(own.getModifiers())
-                      && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()));
+          .anyMatch(own ->
+              own.getName().equals(method.getName())
+                  && !Modifier.isAbstract(own.getModifiers())
+                  && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()));
     }
   }
 }

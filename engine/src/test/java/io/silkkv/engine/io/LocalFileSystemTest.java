@@ -73,14 +73,13 @@ class LocalFileSystemTest extends FileSystemContract {
     Path path = Files.write(directory.resolve("a"), new byte[1 << 20]);
     try (ReadableFile file = files.open(path)) {
       Thread reader =
-          new Thread(
-              () -> {
-                // Runs until an interrupt was seen often; each of them would close a plain channel.
-                for (int seen = 0; seen < 50; ) {
-                  readAll(file);
-                  seen += Thread.interrupted() ? 1 : 0;
-                }
-              });
+          new Thread(() -> {
+            // Runs until an interrupt was seen often; each of them would close a plain channel.
+            for (int seen = 0; seen < 50; ) {
+              readAll(file);
+              seen += Thread.interrupted() ? 1 : 0;
+            }
+          });
       reader.start();
       while (reader.isAlive()) {
         reader.interrupt();
@@ -136,24 +135,22 @@ class LocalFileSystemTest extends FileSystemContract {
   /** As of an election that is decided while a node records its vote. */
   @Test
   void anInterruptWhileADirectoryIsSyncedIsNoFailure() throws Exception {
-    interruptOften(
-        () -> {
-          files.syncDirectory(directory);
-          files.createDirectories(directory.resolve("there"));
-        });
+    interruptOften(() -> {
+      files.syncDirectory(directory);
+      files.createDirectories(directory.resolve("there"));
+    });
   }
 
   @Test
   void anInterruptWhileAFileIsSyncedIsNoFailure() throws Exception {
     try (WritableFile file = files.create(directory.resolve("a"), IoClass.LOG);
         WritableFile uncached = files.createUncached(directory.resolve("b"), IoClass.DEEP)) {
-      interruptOften(
-          () -> {
-            file.write(ByteBuffer.allocate(1000));
-            file.sync();
-            uncached.write(ByteBuffer.allocate(1000));
-            uncached.sync();
-          });
+      interruptOften(() -> {
+        file.write(ByteBuffer.allocate(1000));
+        file.sync();
+        uncached.write(ByteBuffer.allocate(1000));
+        uncached.sync();
+      });
     }
   }
 
@@ -166,17 +163,16 @@ class LocalFileSystemTest extends FileSystemContract {
   private static void interruptOften(Step step) throws Exception {
     AtomicReference<Throwable> failure = new AtomicReference<>();
     Thread worker =
-        new Thread(
-            () -> {
-              try {
-                for (int seen = 0; seen < 50; ) {
-                  step.run();
-                  seen += Thread.interrupted() ? 1 : 0;
-                }
-              } catch (IOException e) {
-                failure.set(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            for (int seen = 0; seen < 50; ) {
+              step.run();
+              seen += Thread.interrupted() ? 1 : 0;
+            }
+          } catch (IOException e) {
+            failure.set(e);
+          }
+        });
     worker.start();
     while (worker.isAlive()) {
       worker.interrupt();

@@ -265,12 +265,11 @@ class UncachedFileSystemTest extends FileSystemContract {
       List<Future<byte[]>> all = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
         all.add(
-            threads.submit(
-                () -> {
-                  ByteBuffer target = ByteBuffer.allocate(bytes.length);
-                  file.read(0, target, IoClass.CLIENT_READ);
-                  return target.array();
-                }));
+            threads.submit(() -> {
+              ByteBuffer target = ByteBuffer.allocate(bytes.length);
+              file.read(0, target, IoClass.CLIENT_READ);
+              return target.array();
+            }));
       }
       for (Future<byte[]> each : all) {
         assertThat(each.get()).isEqualTo(bytes);
@@ -368,11 +367,10 @@ class UncachedFileSystemTest extends FileSystemContract {
               () -> channel.readAtLeast(10, new AlignedBuffers(REQUEST).takeForRead(), 0))
           .isInstanceOf(IOException.class)
           .hasMessage(BrokenChannel.MESSAGE)
-          .satisfies(
-              e ->
-                  assertThat(e.getSuppressed())
-                      .singleElement()
-                      .isInstanceOf(NoSuchFileException.class));
+          .satisfies(e ->
+              assertThat(e.getSuppressed())
+                  .singleElement()
+                  .isInstanceOf(NoSuchFileException.class));
     }
     assertThat(told).isEmpty();
   }

@@ -40,14 +40,13 @@ class SlabPoolTest {
     CompletableFuture<ByteBuffer> slab = new CompletableFuture<>();
     long before = pool.waits();
     waiter[0] =
-        new Thread(
-            () -> {
-              try {
-                slab.complete(pool.acquire(held));
-              } catch (EngineClosedException e) {
-                slab.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            slab.complete(pool.acquire(held));
+          } catch (EngineClosedException e) {
+            slab.completeExceptionally(e);
+          }
+        });
     waiter[0].start();
     while (pool.waits() == before) {
       Thread.onSpinWait();

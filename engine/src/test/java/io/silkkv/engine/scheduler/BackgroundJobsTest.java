@@ -129,11 +129,10 @@ class BackgroundJobsTest {
       slot.request();
       AtomicBoolean endedBeforeClose = new AtomicBoolean();
       Thread closer =
-          new Thread(
-              () -> {
-                slot.close();
-                endedBeforeClose.set(ended.get());
-              });
+          new Thread(() -> {
+            slot.close();
+            endedBeforeClose.set(ended.get());
+          });
       closer.start();
       release.countDown();
       closer.join();

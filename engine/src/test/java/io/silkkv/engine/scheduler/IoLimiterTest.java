@@ -18,11 +18,10 @@ class IoLimiterTest {
   private CompletableFuture<Void> acquire(IoClass why, IoJob job) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     Thread thread =
-        new Thread(
-            () -> {
-              limiter.acquire(why, Direction.WRITE, IoRequest.USUAL_BYTES, 0, job);
-              done.complete(null);
-            });
+        new Thread(() -> {
+          limiter.acquire(why, Direction.WRITE, IoRequest.USUAL_BYTES, 0, job);
+          done.complete(null);
+        });
     thread.setDaemon(true);
     thread.start();
     return done;
@@ -54,22 +53,20 @@ class IoLimiterTest {
     assertThat(limiter.statistics())
         .filteredOn(statistics -> statistics.why() == IoClass.DEEP)
         .singleElement()
-        .satisfies(
-            statistics -> {
-              assertThat(statistics.requests()).isEqualTo(1);
-              assertThat(statistics.bytes()).isEqualTo(IoRequest.USUAL_BYTES);
-              assertThat(statistics.waits()).isEqualTo(1);
-              assertThat(statistics.waitedNanos()).isEqualTo(1_000_000);
-            });
+        .satisfies(statistics -> {
+          assertThat(statistics.requests()).isEqualTo(1);
+          assertThat(statistics.bytes()).isEqualTo(IoRequest.USUAL_BYTES);
+          assertThat(statistics.waits()).isEqualTo(1);
+          assertThat(statistics.waitedNanos()).isEqualTo(1_000_000);
+        });
   }
 
   @Test
   void resumingWakesThoseWhoWerePaused() {
-    limiter.update(
-        (policy, time) -> {
-          policy.setRates(Rates.both(1L << 40), time);
-          policy.setPaused(IoClass.DEEP, true);
-        });
+    limiter.update((policy, time) -> {
+      policy.setRates(Rates.both(1L << 40), time);
+      policy.setPaused(IoClass.DEEP, true);
+    });
     now.addAndGet(1_000_000);
     CompletableFuture<Void> deep = acquire(IoClass.DEEP, null);
     awaitWaiting(IoClass.DEEP, 1);
@@ -121,11 +118,10 @@ class IoLimiterTest {
   void anInterruptDoesNotEndAWaitAndIsKept() throws Exception {
     AtomicBoolean interrupted = new AtomicBoolean();
     Thread thread =
-        new Thread(
-            () -> {
-              limiter.acquire(IoClass.FLUSH, Direction.WRITE, 1, 0, null);
-              interrupted.set(Thread.interrupted());
-            });
+        new Thread(() -> {
+          limiter.acquire(IoClass.FLUSH, Direction.WRITE, 1, 0, null);
+          interrupted.set(Thread.interrupted());
+        });
     thread.start();
     awaitWaiting(IoClass.FLUSH, 1);
     thread.interrupt();
@@ -147,12 +143,11 @@ class IoLimiterTest {
     for (int i = 0; i < threads.length; i++) {
       IoClass why = classes[i % classes.length];
       threads[i] =
-          new Thread(
-              () -> {
-                for (int j = 0; j < 200; j++) {
-                  real.acquire(why, Direction.WRITE, 50_000, 0, null);
-                }
-              });
+          new Thread(() -> {
+            for (int j = 0; j < 200; j++) {
+              real.acquire(why, Direction.WRITE, 50_000, 0, null);
+            }
+          });
       threads[i].start();
     }
     for (Thread thread : threads) {

@@ -21,11 +21,10 @@ class NodeDemandTest {
     for (int i = 0; i < debts.length; i++) {
       int number = i;
       EngineIo engine =
-          scheduler.forEngine(
-              () -> {
-                asked++;
-                return new EngineLoad(0, 0, 1, 0, debts[number], false, 1);
-              });
+          scheduler.forEngine(() -> {
+            asked++;
+            return new EngineLoad(0, 0, 1, 0, debts[number], false, 1);
+          });
       engine.open();
       demand.changed(engine);
       engines.add(engine);

@@ -96,12 +96,11 @@ class ScheduledFileSystemTest {
     assertThat(limiter.statistics())
         .filteredOn(requests -> requests.requests() > 0)
         .singleElement()
-        .satisfies(
-            requests -> {
-              assertThat(requests.why()).isEqualTo(IoClass.L0);
-              assertThat(requests.bytes()).isEqualTo(200_020);
-              assertThat(requests.requests()).isEqualTo(3);
-            });
+        .satisfies(requests -> {
+          assertThat(requests.why()).isEqualTo(IoClass.L0);
+          assertThat(requests.bytes()).isEqualTo(200_020);
+          assertThat(requests.requests()).isEqualTo(3);
+        });
   }
 
   @Test

@@ -28,11 +28,10 @@ public final class Together {
       CompletionService<T> steps = new ExecutorCompletionService<>(threads);
       for (T item : items) {
         var unused =
-            steps.submit(
-                () -> {
-                  step.take(item);
-                  return item;
-                });
+            steps.submit(() -> {
+              step.take(item);
+              return item;
+            });
       }
       for (int i = 0; i < items.size(); i++) {
         steps.take().get();
@@ -49,10 +48,9 @@ public final class Together {
   public static <T> void forEach(Collection<T> items, Consumer<T> step) {
     CompletableFuture.allOf(
             items.stream()
-                .map(
-                    item ->
-                        CompletableFuture.runAsync(
-                            () -> step.accept(item), task -> new Thread(task).start()))
+                .map(item ->
+                    CompletableFuture.runAsync(
+                        () -> step.accept(item), task -> new Thread(task).start()))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

@@ -109,13 +109,12 @@ class VolumeProbeTest {
   @EnumSource(names = {"WRITE", "READ"})
   void aStallIsNotTakenForASlowVolume(Operation stalling) throws IOException {
     AtomicLong requests = new AtomicLong();
-    files.failWhen(
-        call -> {
-          if (call.operation() == stalling && requests.incrementAndGet() == 5) {
-            time.addAndGet(3_000_000_000L);
-          }
-          return false;
-        });
+    files.failWhen(call -> {
+      if (call.operation() == stalling && requests.incrementAndGet() == 5) {
+        time.addAndGet(3_000_000_000L);
+      }
+      return false;
+    });
     VolumeProbe.Result found = probe.run(DIRECTORY, MILLIS);
     assertThat(requests).hasValueGreaterThan(5);
     assertThat(found.writes()).isBetween(80e6, 140e6);

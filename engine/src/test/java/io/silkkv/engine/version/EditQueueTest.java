@@ -54,14 +54,13 @@ class EditQueueTest {
     PendingEdit bad = edit();
     AtomicReference<Throwable> told = new AtomicReference<>();
     Thread waiting =
-        start(
-            () -> {
-              try {
-                queue.run(bad, batch -> batch.get(0).fail(new IllegalArgumentException("bad")));
-              } catch (IllegalArgumentException e) {
-                told.set(e);
-              }
-            });
+        start(() -> {
+          try {
+            queue.run(bad, batch -> batch.get(0).fail(new IllegalArgumentException("bad")));
+          } catch (IllegalArgumentException e) {
+            told.set(e);
+          }
+        });
     awaitWaiting(waiting);
     Thread later = start(() -> queue.run(edit(), batch -> {}));
     awaitWaiting(later);
@@ -90,14 +89,13 @@ class EditQueueTest {
     awaitWaiting(writer);
     AtomicReference<Throwable> refused = new AtomicReference<>();
     Thread waiting =
-        start(
-            () -> {
-              try {
-                queue.run(edit(), written::add);
-              } catch (EngineClosedException e) {
-                refused.set(e);
-              }
-            });
+        start(() -> {
+          try {
+            queue.run(edit(), written::add);
+          } catch (EngineClosedException e) {
+            refused.set(e);
+          }
+        });
     awaitWaiting(waiting);
     Thread closing = start(queue::close);
     awaitWaiting(closing);

@@ -50,10 +50,8 @@ class LevelsTest {
         .hasMessageContaining("SST files 1 and 2 overlap on level 1");
     assertThatThrownBy(() -> levels.apply(add(2, table(1, "a", "c"))))
         .hasMessageContaining("listed twice");
-    assertThatThrownBy(
-            () ->
-                levels.apply(
-                    VersionEdit.replace(List.of(new VersionEdit.Removed(2, 1)), List.of())))
+    assertThatThrownBy(() ->
+            levels.apply(VersionEdit.replace(List.of(new VersionEdit.Removed(2, 1)), List.of())))
         .hasMessageContaining("where it is not");
   }
 

@@ -231,11 +231,10 @@ class MultiVolumeFileSystemTest {
     start(FOUR);
     write(0, 40);
     // Each read of a pool takes a second.
-    faulty.failWhen(
-        call -> {
-          time.addAndGet(call.operation() == Operation.READ ? 1_000_000_000 : 0);
-          return false;
-        });
+    faulty.failWhen(call -> {
+      time.addAndGet(call.operation() == Operation.READ ? 1_000_000_000 : 0);
+      return false;
+    });
     try (ReadableFile hot = files.openUncached(table(1))) {
       readOften(hot, 20);
 

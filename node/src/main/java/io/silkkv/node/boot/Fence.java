@@ -225,11 +225,10 @@ public final class Fence {
       return askForMap(node, known);
     }
     return askForIncarnation(node)
-        .thenCompose(
-            answer ->
-                incarnations.accepts(node.peerId())
-                    ? askForMap(node, known)
-                    : CompletableFuture.completedFuture(answer));
+        .thenCompose(answer ->
+            incarnations.accepts(node.peerId())
+                ? askForMap(node, known)
+                : CompletableFuture.completedFuture(answer));
   }
 
   private CompletableFuture<Answer> askForIncarnation(NodeInfo node) {

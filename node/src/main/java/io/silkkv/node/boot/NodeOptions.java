@@ -43,13 +43,12 @@ public final class NodeOptions {
             : SplitPoints.parse(config.get(Setting.CLUSTER_SPLIT_AT));
     List<NodeInfo> nodes =
         config.get(Setting.CLUSTER_NODES).stream()
-            .map(
-                member ->
-                    new NodeInfo(
-                        member.id(),
-                        member.address().toString(),
-                        member.raft().toString(),
-                        member.http().toString()))
+            .map(member ->
+                new NodeInfo(
+                    member.id(),
+                    member.address().toString(),
+                    member.raft().toString(),
+                    member.http().toString()))
             .collect(Collectors.toCollection(ArrayList::new));
     // Founders must derive the same groups, in whatever order they list each other.
     // A node that joins may have the members of the meta group first.

@@ -210,17 +210,16 @@ class ApplyLagTest extends TransactionFixture {
   private void sendUntilAdmitted(StreamCall.Builder call) {
     var unused =
         send(call)
-            .thenAccept(
-                reply -> {
-                  if (repeating && isThrottled(reply.getError())) {
-                    var pause = Duration.ofMillis(reply.getError().getRetryAfterMillis());
-                    world.after(pause, () -> sendUntilAdmitted(call));
-                    return;
-                  }
-                  inFlight--;
-                  written++;
-                  failed += reply.hasError() ? 1 : 0;
-                });
+            .thenAccept(reply -> {
+              if (repeating && isThrottled(reply.getError())) {
+                var pause = Duration.ofMillis(reply.getError().getRetryAfterMillis());
+                world.after(pause, () -> sendUntilAdmitted(call));
+                return;
+              }
+              inFlight--;
+              written++;
+              failed += reply.hasError() ? 1 : 0;
+            });
   }
 
   private static boolean isThrottled(ErrorDetail error) {

@@ -70,12 +70,11 @@ public final class ClusterSimulation {
     this.workload = variant.workload().apply(cluster);
     this.keys =
         IntStream.range(0, KEYS)
-            .mapToObj(
-                i ->
-                    new Key(
-                        cluster,
-                        Character.toString('a' + i) + "-key",
-                        List.of(Key.Kind.values()).get(i % 3)))
+            .mapToObj(i ->
+                new Key(
+                    cluster,
+                    Character.toString('a' + i) + "-key",
+                    List.of(Key.Kind.values()).get(i % 3)))
             .toList();
     this.watcher = new Watcher(cluster, keys);
     this.invariants = new Invariants(cluster, keys);
@@ -133,22 +132,17 @@ public final class ClusterSimulation {
     keys.forEach(Key::stop);
     workload.stop();
     await(workload::unfinished);
-    await(
-        () ->
-            keys.stream()
-                .filter(key -> !key.isConfirmed())
-                .findFirst()
-                .map(key -> key + " cannot be read, or does not expire"));
+    await(() ->
+        keys.stream()
+            .filter(key -> !key.isConfirmed())
+            .findFirst()
+            .map(key -> key + " cannot be read, or does not expire"));
     await(() -> watcher.lag().map(key -> "gap in a watch: it lacks the last writes of " + key));
-    await(
-        () ->
-            invariants
-                .unrest()
-                .or(
-                    () ->
-                        invariants.compareReplicas()
-                            ? Optional.empty()
-                            : Optional.of("replicas lag")));
+    await(() ->
+        invariants
+            .unrest()
+            .or(() ->
+                invariants.compareReplicas() ? Optional.empty() : Optional.of("replicas lag")));
     if (world.findings().isEmpty()) {
       cluster.nodes.forEach(SimulatedNode::verifyOffline);
     }

@@ -80,12 +80,11 @@ class ContentionTest extends TransactionFixture {
         .filteredOn(StreamReply::hasError)
         .extracting(StreamReply::getError)
         .isNotEmpty()
-        .allSatisfy(
-            error -> {
-              assertThat(error.getReason()).isEqualTo(Reason.CONFLICT);
-              assertThat(error.getApplied()).isEqualTo(Applied.NEVER);
-              assertThat(error.getMessage()).contains("256 transactions wait already");
-            });
+        .allSatisfy(error -> {
+          assertThat(error.getReason()).isEqualTo(Reason.CONFLICT);
+          assertThat(error.getApplied()).isEqualTo(Applied.NEVER);
+          assertThat(error.getMessage()).contains("256 transactions wait already");
+        });
   }
 
   @Test
@@ -130,22 +129,21 @@ class ContentionTest extends TransactionFixture {
     var unused =
         request(load)
             .thenCompose(request -> send(commit(request.setHeader(TWO_SECONDS))))
-            .thenAccept(
-                reply -> {
-                  if (reply.getWrite().getApplied()) {
-                    commits++;
-                    keepCalling(load, 0);
-                    return;
-                  }
-                  if (reply.hasError()) {
-                    errors.add(reply.getError());
-                  }
-                  Duration pause =
-                      world
-                          .between(0, 10 << Math.min(failures, 6))
-                          .plusMillis(reply.getError().getRetryAfterMillis());
-                  world.after(pause, () -> keepCalling(load, failures + 1));
-                });
+            .thenAccept(reply -> {
+              if (reply.getWrite().getApplied()) {
+                commits++;
+                keepCalling(load, 0);
+                return;
+              }
+              if (reply.hasError()) {
+                errors.add(reply.getError());
+              }
+              Duration pause =
+                  world
+                      .between(0, 10 << Math.min(failures, 6))
+                      .plusMillis(reply.getError().getRetryAfterMillis());
+              world.after(pause, () -> keepCalling(load, failures + 1));
+            });
   }
 
   private CompletableFuture<WriteRequest.Builder> request(Load load) {
@@ -159,13 +157,12 @@ class ContentionTest extends TransactionFixture {
               : blind(put("z", "0"), add("a", 1));
       case READ_MODIFY_WRITE ->
           send(get("z", ReadMode.READ_LEADER))
-              .thenApply(
-                  read ->
-                      write(put(newKey(), ""), put("z", ""))
-                          .addConditions(
-                              Condition.newBuilder()
-                                  .setKey(bytes("z"))
-                                  .setVersionEquals(read.getGet().getVersion())));
+              .thenApply(read ->
+                  write(put(newKey(), ""), put("z", ""))
+                      .addConditions(
+                          Condition.newBuilder()
+                              .setKey(bytes("z"))
+                              .setVersionEquals(read.getGet().getVersion())));
     };
   }
 

@@ -96,10 +96,8 @@ class CorruptionTest {
           key(i),
           call(KvGrpc.getWriteMethod(), put(key(i), values.get(key(i))).build()).getVersion());
     }
-    await(
-        () ->
-            replicas()
-                .allMatch(replica -> replica.engine().get(Slice.utf8(key(KEYS - 1))) != null));
+    await(() ->
+        replicas().allMatch(replica -> replica.engine().get(Slice.utf8(key(KEYS - 1))) != null));
     var flushes = replicas().map(ShardReplica::flush).toList();
     await(() -> flushes.stream().allMatch(CompletableFuture::isDone));
   }
@@ -135,10 +133,9 @@ class CorruptionTest {
     ShardReplica leader = replicas().filter(ShardReplica::leads).findFirst().orElseThrow();
     List<Condition> unchanged =
         values.keySet().stream()
-            .<Condition>map(
-                key ->
-                    new Condition.ValueEquals(
-                        Slice.utf8(key), Slice.wrap(values.get(key).toByteArray())))
+            .<Condition>map(key ->
+                new Condition.ValueEquals(
+                    Slice.utf8(key), Slice.wrap(values.get(key).toByteArray())))
             .toList();
     var unused =
         leader.propose(
@@ -155,10 +152,9 @@ class CorruptionTest {
     cluster.nodes.forEach(node -> spoil(node, key(5)));
     readOn(0, key(5));
 
-    await(
-        () ->
-            cluster.running().stream()
-                .allMatch(up -> up.core().state().health().toString().contains("silkkv kv del")));
+    await(() ->
+        cluster.running().stream()
+            .allMatch(up -> up.core().state().health().toString().contains("silkkv kv del")));
     for (int second = 0; second < 30; second++) {
       assertThat(cluster.running()).allMatch(up -> up.core().state().ready());
       world.run(Duration.ofSeconds(1));
@@ -294,25 +290,23 @@ class CorruptionTest {
   private void assertHealed() {
     await(() -> isReady() && cluster.nodes.stream().allMatch(node -> node.corruptFile().isEmpty()));
     for (SimulatedNode.Running up : cluster.running()) {
-      values.forEach(
-          (key, value) -> {
-            long shardId = cluster.map().find(bytes(key)).shardId();
-            VersionedValue found = up.server().replica(shardId).engine().get(Slice.utf8(key));
-            assertThat(found.value().toByteArray()).isEqualTo(value.toByteArray());
-            assertThat(found.version()).isEqualTo(versions.get(key));
-          });
+      values.forEach((key, value) -> {
+        long shardId = cluster.map().find(bytes(key)).shardId();
+        VersionedValue found = up.server().replica(shardId).engine().get(Slice.utf8(key));
+        assertThat(found.value().toByteArray()).isEqualTo(value.toByteArray());
+        assertThat(found.version()).isEqualTo(versions.get(key));
+      });
     }
   }
 
   private boolean isReady() {
     return cluster.running().size() == cluster.nodes.size()
         && cluster.running().stream()
-            .allMatch(
-                up ->
-                    up.core().state().ready()
-                        && up.server().groups().stream().allMatch(GroupReplica::intact)
-                        && cluster.map().shards().stream()
-                            .allMatch(shard -> up.server().replica(shard.shardId()) != null));
+            .allMatch(up ->
+                up.core().state().ready()
+                    && up.server().groups().stream().allMatch(GroupReplica::intact)
+                    && cluster.map().shards().stream()
+                        .allMatch(shard -> up.server().replica(shard.shardId()) != null));
   }
 
   private void await(BooleanSupplier done) {
@@ -320,12 +314,8 @@ class CorruptionTest {
     while (!done.getAsBoolean()) {
       assertThat(world.findings()).isEmpty();
       assertThat(world.since(began))
-          .as(
-              () ->
-                  cluster.running().stream()
-                      .map(up -> up.core().state().health())
-                      .toList()
-                      .toString())
+          .as(() ->
+              cluster.running().stream().map(up -> up.core().state().health()).toList().toString())
           .isLessThan(LIMIT);
       world.run(Duration.ofMillis(200));
     }
@@ -350,14 +340,13 @@ class CorruptionTest {
   @CanIgnoreReturnValue
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
     List<R> answers = new ArrayList<>();
-    await(
-        () -> {
-          CompletableFuture<Optional<R>> answer = new CompletableFuture<>();
-          cluster.call(world.any(cluster.nodes), method, request, answer::complete);
-          world.runUntil(answer::isDone);
-          answer.join().ifPresent(answers::add);
-          return !answers.isEmpty();
-        });
+    await(() -> {
+      CompletableFuture<Optional<R>> answer = new CompletableFuture<>();
+      cluster.call(world.any(cluster.nodes), method, request, answer::complete);
+      world.runUntil(answer::isDone);
+      answer.join().ifPresent(answers::add);
+      return !answers.isEmpty();
+    });
     return answers.get(0);
   }
 

@@ -234,24 +234,21 @@ final class Faults {
     long began = world.now();
     List<Key> held =
         keys.stream()
-            .filter(
-                key ->
-                    group.shards().stream()
-                        .anyMatch(
-                            id ->
-                                Invariants.serves(cluster, leader.server().replica(id), key.name)))
+            .filter(key ->
+                group.shards().stream()
+                    .anyMatch(
+                        id -> Invariants.serves(cluster, leader.server().replica(id), key.name)))
             .toList();
     Runnable release =
         () -> {
           List<Key> passed = held.stream().filter(key -> key.wroteSince(began)).toList();
           var unused =
               hold.release()
-                  .thenAccept(
-                      inForce -> {
-                        if (inForce && !passed.isEmpty()) {
-                          world.found("writes passed a hold: " + passed);
-                        }
-                      });
+                  .thenAccept(inForce -> {
+                    if (inForce && !passed.isEmpty()) {
+                      world.found("writes passed a hold: " + passed);
+                    }
+                  });
         };
     world.after(Duration.ofSeconds(3), () -> leader.host().run(release));
   }

@@ -117,11 +117,10 @@ final class Invariants {
         && running.stream()
             .filter(up -> leader.successors().contains(up.peerId()))
             .map(up -> up.server().group(leader.number()))
-            .anyMatch(
-                other ->
-                    other != null
-                        && other.intact()
-                        && other.state().appliedIndex() >= leader.state().appliedIndex() - 1);
+            .anyMatch(other ->
+                other != null
+                    && other.intact()
+                    && other.state().appliedIndex() >= leader.state().appliedIndex() - 1);
   }
 
   /** What the cluster is still busy with; empty when it is at rest. */
@@ -168,14 +167,13 @@ final class Invariants {
     for (Shard shard : cluster.map().all()) {
       List<ShardReplica> replicas =
           shard.replicas().stream()
-              .map(
-                  each ->
-                      cluster
-                          .node(each.nodeId())
-                          .running()
-                          .orElseThrow()
-                          .server()
-                          .replica(shard.shardId()))
+              .map(each ->
+                  cluster
+                      .node(each.nodeId())
+                      .running()
+                      .orElseThrow()
+                      .server()
+                      .replica(shard.shardId()))
               .toList();
       if (replicas.stream().anyMatch(Objects::isNull)
           || replicas.stream().map(ShardReplica::appliedIndex).distinct().count() > 1) {

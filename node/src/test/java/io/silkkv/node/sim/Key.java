@@ -193,11 +193,10 @@ final class Key {
             .setHeader(RequestHeader.newBuilder().setRead(mode))
             .build(),
         answer -> {
-          answer.ifPresent(
-              found -> {
-                judge(found.getValue(), least);
-                confirmed |= last && (kind != Kind.LEASE || !found.getFound());
-              });
+          answer.ifPresent(found -> {
+            judge(found.getValue(), least);
+            confirmed |= last && (kind != Kind.LEASE || !found.getFound());
+          });
           think(this::read);
         });
   }

@@ -55,14 +55,13 @@ class NodeSettingsTest extends SettingsFixture {
   /** The world goes on within some of the leader's file operations. */
   private void delay(Predicate<FaultInjectingFileSystem.Call> slow, Duration time) {
     AtomicBoolean within = new AtomicBoolean();
-    leader.failWhen(
-        call -> {
-          if (slow.test(call) && within.compareAndSet(false, true)) {
-            world.run(time);
-            within.set(false);
-          }
-          return false;
-        });
+    leader.failWhen(call -> {
+      if (slow.test(call) && within.compareAndSet(false, true)) {
+        world.run(time);
+        within.set(false);
+      }
+      return false;
+    });
   }
 
   @Test
@@ -110,13 +109,12 @@ class NodeSettingsTest extends SettingsFixture {
     startOne(settings);
     awaitTheFirstFlush();
     List<Path> created = new ArrayList<>();
-    leader.failWhen(
-        call -> {
-          if (call.operation() == Operation.CREATE && call.path().getParent().endsWith("tables")) {
-            created.add(call.path());
-          }
-          return false;
-        });
+    leader.failWhen(call -> {
+      if (call.operation() == Operation.CREATE && call.path().getParent().endsWith("tables")) {
+        created.add(call.path());
+      }
+      return false;
+    });
     store(100, i -> noise(500));
     flush();
     for (int i = 0; i < 4; i++) {

@@ -195,18 +195,16 @@ class ReplicationSettingsTest extends SettingsFixture {
     cluster.running().forEach(up -> await(up.server().replica(DATA).flush()));
     long end = group().state().appliedIndex();
     // Peers keep their logs for a while if the node took a checkpoint just before it stopped.
-    timeUntil(
-        () ->
-            cluster.running().stream()
-                .allMatch(up -> up.server().group(DATA).state().logStartIndex() >= end));
+    timeUntil(() ->
+        cluster.running().stream()
+            .allMatch(up -> up.server().group(DATA).state().logStartIndex() >= end));
     node.heal();
     timeUntil(() -> node.running().isPresent());
     ReplicaServer server = node.running().orElseThrow().server();
     // A new replica may make its copy before it opens the group.
-    return timeUntil(
-        () ->
-            server.group(DATA) != null
-                && server.group(DATA).intact()
-                && server.group(DATA).state().appliedIndex() >= end);
+    return timeUntil(() ->
+        server.group(DATA) != null
+            && server.group(DATA).intact()
+            && server.group(DATA).state().appliedIndex() >= end);
   }
 }

@@ -45,13 +45,12 @@ class RequestSettingsTest extends SettingsFixture {
     succeed(getOf(key(KEYS)));
     succeed(putOf("recent", "value"));
     CompletableFuture<Hang> seen = new CompletableFuture<>();
-    leader.failWhen(
-        call -> {
-          if (isTableRead(call)) {
-            world.runUntil(seen::isDone);
-          }
-          return false;
-        });
+    leader.failWhen(call -> {
+      if (isTableRead(call)) {
+        world.runUntil(seen::isDone);
+      }
+      return false;
+    });
     IntStream.range(0, KEYS).forEach(i -> sendTogether(1, only -> getOf(key(i))));
     List<StreamReply> recent = sendTogether(1, only -> getOf("recent"));
     world.after(

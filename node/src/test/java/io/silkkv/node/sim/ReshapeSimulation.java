@@ -54,12 +54,11 @@ public final class ReshapeSimulation {
                 .with(Setting.RAFT_KEEP_LOG_ENTRIES, 1024));
     this.keys =
         IntStream.range(0, 12)
-            .mapToObj(
-                i ->
-                    new Key(
-                        cluster,
-                        Character.toString('a' + i) + "-key",
-                        List.of(Key.Kind.values()).get(i % 3)))
+            .mapToObj(i ->
+                new Key(
+                    cluster,
+                    Character.toString('a' + i) + "-key",
+                    List.of(Key.Kind.values()).get(i % 3)))
             .toList();
   }
 
@@ -156,13 +155,12 @@ public final class ReshapeSimulation {
     var unused =
         parent
             .flush()
-            .thenRun(
-                () -> {
-                  if (cutsAfterParentFlush) {
-                    cutsAfterParentFlush = false;
-                    world.after(Duration.ZERO, () -> node.stop(true, Duration.ZERO));
-                  }
-                });
+            .thenRun(() -> {
+              if (cutsAfterParentFlush) {
+                cutsAfterParentFlush = false;
+                world.after(Duration.ZERO, () -> node.stop(true, Duration.ZERO));
+              }
+            });
   }
 
   private void split() {
@@ -197,11 +195,10 @@ public final class ReshapeSimulation {
 
   private boolean holdsAll(SimulatedNode.Running up) {
     return cluster.map().shards().stream()
-        .allMatch(
-            shard -> {
-              GroupReplica group = up.server().group(shard.groupNumber());
-              return group != null && group.held().contains(shard.shardId());
-            });
+        .allMatch(shard -> {
+          GroupReplica group = up.server().group(shard.groupNumber());
+          return group != null && group.held().contains(shard.shardId());
+        });
   }
 
   private void await(String what, BooleanSupplier done) {

@@ -89,10 +89,9 @@ abstract class SettingsFixture extends TransactionFixture {
 
   /** Returns when all founders are ready and offer all features. */
   void awaitService() {
-    timeUntil(
-        () ->
-            cluster.running().stream().allMatch(up -> up.core().state().health().ready())
-                && cluster.leaderOf(DATA).isPresent());
+    timeUntil(() ->
+        cluster.running().stream().allMatch(up -> up.core().state().health().ready())
+            && cluster.leaderOf(DATA).isPresent());
     leader = cluster.leaderOf(DATA).orElseThrow();
     contacts = List.of(leader);
   }

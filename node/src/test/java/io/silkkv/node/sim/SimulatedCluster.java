@@ -164,19 +164,15 @@ public final class SimulatedCluster {
 
   private static String describe(ShardMap map) {
     return map.groups().stream()
-            .map(
-                group ->
-                    group.number()
-                        + ""
-                        + map.shardsOf(group.number()).stream().map(Shard::shardId).toList()
-                        + group.replicas().stream()
-                            .map(
-                                each ->
-                                    each.peerId()
-                                        + (each.role() == ReplicaRef.Role.VOTER
-                                            ? ""
-                                            : " " + each.role()))
-                            .toList())
+            .map(group ->
+                group.number()
+                    + ""
+                    + map.shardsOf(group.number()).stream().map(Shard::shardId).toList()
+                    + group.replicas().stream()
+                        .map(each ->
+                            each.peerId()
+                                + (each.role() == ReplicaRef.Role.VOTER ? "" : " " + each.role()))
+                        .toList())
             .toList()
         + " "
         + map.handovers()
@@ -200,12 +196,11 @@ public final class SimulatedCluster {
   /** The node that believes to lead a group; the first, if there are two. */
   Optional<SimulatedNode> leaderOf(long number) {
     return nodes.stream()
-        .filter(
-            node ->
-                node.running()
-                    .map(up -> up.server().group(number))
-                    .filter(GroupReplica::leads)
-                    .isPresent())
+        .filter(node ->
+            node.running()
+                .map(up -> up.server().group(number))
+                .filter(GroupReplica::leads)
+                .isPresent())
         .findFirst();
   }
 
@@ -288,9 +283,8 @@ public final class SimulatedCluster {
         GroupReplica member =
             node(replica.nodeId())
                 .running()
-                .filter(
-                    up ->
-                        up.peerId().equals(replica.peerId()) && up.core().state().health().ready())
+                .filter(up ->
+                    up.peerId().equals(replica.peerId()) && up.core().state().health().ready())
                 .map(up -> up.server().group(group.number()))
                 .orElse(null);
         if (member == null

@@ -60,10 +60,9 @@ final class SimulatedMount extends ForwardingFileSystem implements Mount {
   /** Whether a failure comes from a fault of the disk, and not from the product. */
   static boolean explains(Throwable failure) {
     return Throwables.getCausalChain(failure).stream()
-        .anyMatch(
-            cause ->
-                cause instanceof NoSpaceException
-                    || cause instanceof FaultInjectingFileSystem.InjectedFault);
+        .anyMatch(cause ->
+            cause instanceof NoSpaceException
+                || cause instanceof FaultInjectingFileSystem.InjectedFault);
   }
 
   /** Whether a write has failed that a node cannot do without. It can write an SST file again. */

@@ -177,15 +177,13 @@ final class SimulatedNode {
   /** Sends SIGTERM. */
   void stopGracefully() {
     running()
-        .ifPresent(
-            up ->
-                up.host()
-                    .runBlocking(
-                        () -> {
-                          running = null;
-                          up.core().close();
-                          exit(up.host());
-                        }));
+        .ifPresent(up ->
+            up.host()
+                .runBlocking(() -> {
+                  running = null;
+                  up.core().close();
+                  exit(up.host());
+                }));
   }
 
   private void exit(Host process) {
@@ -225,28 +223,26 @@ final class SimulatedNode {
 
   void failWhen(Predicate<Call> fault) {
     if (host != null) {
-      files.failWhen(
-          call -> {
-            boolean fails = fault.test(call);
-            if (fails) {
-              world.note("I/O error: " + call.operation() + " " + call.path());
-              diskFailed = true;
-            }
-            return fails;
-          });
+      files.failWhen(call -> {
+        boolean fails = fault.test(call);
+        if (fails) {
+          world.note("I/O error: " + call.operation() + " " + call.path());
+          diskFailed = true;
+        }
+        return fails;
+      });
     }
   }
 
   /** Sees each file operation of the present process, and cuts the power after one that fits. */
   void cutPowerAfter(Predicate<Call> last) {
     FaultInjectingFileSystem mounted = files;
-    mounted.failWhen(
-        call -> {
-          if (last.test(call)) {
-            mounted.crashAtMutation(1);
-          }
-          return false;
-        });
+    mounted.failWhen(call -> {
+      if (last.test(call)) {
+        mounted.crashAtMutation(1);
+      }
+      return false;
+    });
   }
 
   /** Restarts on another disk, and returns the one that it had. */
@@ -317,12 +313,11 @@ final class SimulatedNode {
    */
   void hang(Path file, Duration time) {
     running()
-        .ifPresent(
-            up -> {
-              world.after(time, up.core().volumes().data().mount().announce("fsync", file));
-              server.stall(JobPool.FLUSH, time);
-              diskFailed |= time.compareTo(HARMLESS_HANG) > 0;
-            });
+        .ifPresent(up -> {
+          world.after(time, up.core().volumes().data().mount().announce("fsync", file));
+          server.stall(JobPool.FLUSH, time);
+          diskFailed |= time.compareTo(HARMLESS_HANG) > 0;
+        });
   }
 
   /** Sets the latency of the disk for the present process. */
@@ -347,14 +342,13 @@ final class SimulatedNode {
             3,
             call ->
                 call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst"));
-    failWhen(
-        call -> {
-          if (due.test(call)) {
-            SimulatedMount.VOLUMES.forEach(volume -> fill(volume, 0));
-            world.after(time, this::freeSpace);
-          }
-          return false;
-        });
+    failWhen(call -> {
+      if (due.test(call)) {
+        SimulatedMount.VOLUMES.forEach(volume -> fill(volume, 0));
+        world.after(time, this::freeSpace);
+      }
+      return false;
+    });
   }
 
   void freeSpace() {
@@ -424,35 +418,32 @@ final class SimulatedNode {
     var unused =
         lobby
             .start()
-            .whenComplete(
-                (id, failure) ->
-                    world.after(
-                        Duration.ZERO,
-                        () ->
-                            process.runBlocking(
-                                () -> {
-                                  try (directory;
-                                      lobby) {
-                                    cluster.ports.close(process);
-                                  } catch (IOException e) {
-                                    failed.accept(e);
-                                    return;
-                                  }
-                                  if (failure == null) {
-                                    then.run();
-                                  } else {
-                                    failed.accept(failure);
-                                  }
-                                })));
+            .whenComplete((id, failure) ->
+                world.after(
+                    Duration.ZERO,
+                    () ->
+                        process.runBlocking(() -> {
+                          try (directory;
+                              lobby) {
+                            cluster.ports.close(process);
+                          } catch (IOException e) {
+                            failed.accept(e);
+                            return;
+                          }
+                          if (failure == null) {
+                            then.run();
+                          } else {
+                            failed.accept(failure);
+                          }
+                        })));
     return true;
   }
 
   private static List<BindableService> guarded(NodeCore core, Host process) {
     CallCosts costs = new CallCosts(process.processor());
     return core.grpcServices().stream()
-        .<BindableService>map(
-            service ->
-                () -> ServerInterceptors.intercept(service, core.access(), core.addressee(), costs))
+        .<BindableService>map(service ->
+            () -> ServerInterceptors.intercept(service, core.access(), core.addressee(), costs))
         .toList();
   }
 

@@ -136,13 +136,12 @@ class StorageSettingsTest extends SettingsFixture {
   /** The reads of SST files for 40 calls, which are spread over the numbers of the keys. */
   private long tableReadsOf(IntFunction<StreamCall.Builder> calls) {
     AtomicLong reads = new AtomicLong();
-    leader.failWhen(
-        call -> {
-          if (isTableRead(call)) {
-            reads.incrementAndGet();
-          }
-          return false;
-        });
+    leader.failWhen(call -> {
+      if (isTableRead(call)) {
+        reads.incrementAndGet();
+      }
+      return false;
+    });
     for (int i = 0; i < KEYS; i += KEYS / 40) {
       succeed(calls.apply(i));
     }
@@ -180,10 +179,9 @@ class StorageSettingsTest extends SettingsFixture {
     for (int round = 0; round < 2; round++) {
       storeSimilarValues();
       flush();
-      timeUntil(
-          () ->
-              engine().stats().levels().stream()
-                  .noneMatch(level -> level.level() == 0 && level.files() > 0));
+      timeUntil(() ->
+          engine().stats().levels().stream()
+              .noneMatch(level -> level.level() == 0 && level.files() > 0));
     }
     return onlyLevel();
   }

@@ -221,11 +221,10 @@ class StrandedLocksTest extends TransactionFixture {
             world.runUntil(
                 () ->
                     cluster.running().stream()
-                        .anyMatch(
-                            up ->
-                                !up.host().isPaused()
-                                    && up.server().replica(5) != null
-                                    && up.server().replica(5).holdsLease()),
+                        .anyMatch(up ->
+                            !up.host().isPaused()
+                                && up.server().replica(5) != null
+                                && up.server().replica(5).holdsLease()),
                 Duration.ofSeconds(15)))
         .isTrue();
 

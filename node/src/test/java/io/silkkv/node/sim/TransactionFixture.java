@@ -105,13 +105,12 @@ abstract class TransactionFixture {
   void repeat(Supplier<StreamCall.Builder> calls, List<StreamReply> replies) {
     var unused =
         send(calls.get())
-            .thenAccept(
-                reply -> {
-                  replies.add(reply);
-                  if (repeating) {
-                    repeat(calls, replies);
-                  }
-                });
+            .thenAccept(reply -> {
+              replies.add(reply);
+              if (repeating) {
+                repeat(calls, replies);
+              }
+            });
   }
 
   /** Plays a coordinator that asks one part to put its key, and dies. */

@@ -127,15 +127,14 @@ class TransactionsTest extends TransactionFixture {
     assertThat(await(after).getWrite().getFoundVersion()).isPositive();
     assertThat(
             cluster.running().stream()
-                .mapToLong(
-                    up ->
-                        up.core()
-                            .data()
-                            .counters()
-                            .waits()
-                            .times(CallKind.SHORT_READ)
-                            .getOrDefault(Stage.LOCK, LatencyHistogram.Counts.NONE)
-                            .count())
+                .mapToLong(up ->
+                    up.core()
+                        .data()
+                        .counters()
+                        .waits()
+                        .times(CallKind.SHORT_READ)
+                        .getOrDefault(Stage.LOCK, LatencyHistogram.Counts.NONE)
+                        .count())
                 .sum())
         .isPositive();
   }
@@ -230,14 +229,13 @@ class TransactionsTest extends TransactionFixture {
     List<List<StreamReply>> clients = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       clients.add(
-          repeat(
-              () ->
-                  commit(
-                      write(
-                          add(world.any(accounts), -1),
-                          add("a", 0),
-                          add(world.any(accounts), 1),
-                          add("c", 0)))));
+          repeat(() ->
+              commit(
+                  write(
+                      add(world.any(accounts), -1),
+                      add("a", 0),
+                      add(world.any(accounts), 1),
+                      add("c", 0)))));
     }
     clients.add(repeat(() -> StreamCall.newBuilder().setWrite(write(add("a", 0)))));
     List<StreamReply> snapshots =
@@ -267,22 +265,19 @@ class TransactionsTest extends TransactionFixture {
                 () ->
                     cluster.map().byId(left) == null
                         && clients.stream()
-                            .allMatch(
-                                replies ->
-                                    replies.stream().filter(reply -> !reply.hasError()).count()
-                                        >= 30),
+                            .allMatch(replies ->
+                                replies.stream().filter(reply -> !reply.hasError()).count() >= 30),
                 Duration.ofSeconds(30)))
         .isTrue();
     repeating = false;
 
     assertThat(snapshots)
-        .allSatisfy(
-            reply ->
-                assertThat(
-                        values(reply).stream()
-                            .mapToLong(value -> value.isEmpty() ? 0 : Long.parseLong(value))
-                            .sum())
-                    .isZero());
+        .allSatisfy(reply ->
+            assertThat(
+                    values(reply).stream()
+                        .mapToLong(value -> value.isEmpty() ? 0 : Long.parseLong(value))
+                        .sum())
+                .isZero());
   }
 
   /** Plays a coordinator that dies with all votes in hand. */

@@ -33,9 +33,8 @@ class ViewMovesTest extends ViewFixture {
     var request =
         TransferLeadershipRequest.newBuilder().setShardId(shard.shardId()).setTargetNodeId(next);
     cluster.call(leader, AdminGrpc.getTransferLeadershipMethod(), request.build(), r -> {});
-    runUntil(
-        () ->
-            cluster.leaderOf(shard.groupNumber()).filter(node -> !node.equals(leader)).isPresent());
+    runUntil(() ->
+        cluster.leaderOf(shard.groupNumber()).filter(node -> !node.equals(leader)).isPresent());
     set("2", "a", "b", "z");
 
     assertThat(values(read(view, "b"))).containsExactly("1");
@@ -71,11 +70,10 @@ class ViewMovesTest extends ViewFixture {
     admin(
         AdminGrpc.getChangeReplicasMethod(),
         change.setAddNodeId(to.name).setRemoveNodeId(from.name).build());
-    runUntil(
-        () ->
-            cluster.map().atRest(shardId)
-                && !holders(cluster.map().byId(shardId)).contains(from.name)
-                && from.running().orElseThrow().core().replicas().replica(shardId) == null);
+    runUntil(() ->
+        cluster.map().atRest(shardId)
+            && !holders(cluster.map().byId(shardId)).contains(from.name)
+            && from.running().orElseThrow().core().replicas().replica(shardId) == null);
   }
 
   private static List<String> holders(Shard shard) {

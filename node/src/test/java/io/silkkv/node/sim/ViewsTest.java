@@ -140,42 +140,38 @@ class ViewsTest extends ViewFixture {
     var pages =
         byFunction ? scanInView(range, PinnedView.getDefaultInstance()) : scan(range.setPin(true));
     var unused =
-        pages.thenAccept(
-            all -> {
-              sights.add(Left.of(all));
-              if (repeating) {
-                watchExpiries(byFunction, sights);
-              }
-            });
+        pages.thenAccept(all -> {
+          sights.add(Left.of(all));
+          if (repeating) {
+            watchExpiries(byFunction, sights);
+          }
+        });
   }
 
   /** A function that scans, with all the runs that it needs. */
   private CompletableFuture<List<ScanPage>> scanInView(
       ScanRequest.Builder range, PinnedView previous) {
     return opening(previous)
-        .thenCompose(
-            view ->
-                pages(range.clone().setView(view), new ArrayList<>())
-                    .thenCompose(
-                        pages ->
-                            pages.isEmpty()
-                                ? scanInView(range, view)
-                                : CompletableFuture.completedFuture(pages)));
+        .thenCompose(view ->
+            pages(range.clone().setView(view), new ArrayList<>())
+                .thenCompose(pages ->
+                    pages.isEmpty()
+                        ? scanInView(range, view)
+                        : CompletableFuture.completedFuture(pages)));
   }
 
   /** None if the view expires. */
   private CompletableFuture<List<ScanPage>> pages(ScanRequest.Builder rest, List<ScanPage> pages) {
     return send(StreamCall.newBuilder().setScan(rest))
-        .thenCompose(
-            reply -> {
-              if (reply.hasError()) {
-                return CompletableFuture.completedFuture(List.of());
-              }
-              pages.add(reply.getScan());
-              return reply.getScan().getMore()
-                  ? pages(rest.setStart(reply.getScan().getResumeKey()), pages)
-                  : CompletableFuture.completedFuture(pages);
-            });
+        .thenCompose(reply -> {
+          if (reply.hasError()) {
+            return CompletableFuture.completedFuture(List.of());
+          }
+          pages.add(reply.getScan());
+          return reply.getScan().getMore()
+              ? pages(rest.setStart(reply.getScan().getResumeKey()), pages)
+              : CompletableFuture.completedFuture(pages);
+        });
   }
 
   private static Mutation.Builder brief(String key, int ttlMillis) {
@@ -315,13 +311,12 @@ class ViewsTest extends ViewFixture {
   private void scanOn(List<Long> sums) {
     var unused =
         scan(snapshot().setPageBytes(1))
-            .thenAccept(
-                pages -> {
-                  sums.add(sum(pages));
-                  if (repeating) {
-                    scanOn(sums);
-                  }
-                });
+            .thenAccept(pages -> {
+              sums.add(sum(pages));
+              if (repeating) {
+                scanOn(sums);
+              }
+            });
   }
 
   private static long sum(List<ScanPage> pages) {

@@ -52,10 +52,9 @@ class FlagUnitsTest {
     assertThat(
             flags(commands)
                 .filter(flag -> flag.auxiliaryTypes()[0] != String.class)
-                .filter(
-                    flag ->
-                        flag.paramLabel().matches("SECONDS|MILLIS|MS|BYTES|SIZE")
-                            || flag.longestName().matches(".*-(millis|seconds|minutes|days)")))
+                .filter(flag ->
+                    flag.paramLabel().matches("SECONDS|MILLIS|MS|BYTES|SIZE")
+                        || flag.longestName().matches(".*-(millis|seconds|minutes|days)")))
         .isNotEmpty()
         .allSatisfy(flag -> assertThat(flag.converters()).as(flag.longestName()).isNotEmpty());
   }

@@ -122,13 +122,12 @@ public final class TokenCommand {
   void list(@Mixin ConnectionOptions cluster) {
     Table table = new Table("ID", "USER", "CREATED", "EXPIRES");
     new TreeMap<>(AccessCalls.ask(cluster, AccessClient::rules).getTokensMap())
-        .forEach(
-            (id, token) ->
-                table.row(
-                    id,
-                    token.getUser(),
-                    time(token.getCreatedUnixMillis()),
-                    time(token.getExpiresUnixMillis())));
+        .forEach((id, token) ->
+            table.row(
+                id,
+                token.getUser(),
+                time(token.getCreatedUnixMillis()),
+                time(token.getExpiresUnixMillis())));
     console.out().print(table);
   }
 

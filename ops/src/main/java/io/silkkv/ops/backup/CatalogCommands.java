@@ -70,10 +70,8 @@ final class CatalogCommands {
         history.backups().stream()
             .filter(history::isFuture)
             .findFirst()
-            .ifPresent(
-                it ->
-                    console.report(
-                        "backup " + it.id() + " is dated in the future; check the clocks"));
+            .ifPresent(it ->
+                console.report("backup " + it.id() + " is dated in the future; check the clocks"));
         history.doubt().ifPresent(console::report);
         history.unreadable().values().forEach(console::report);
         return history.unreadable().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;

@@ -107,15 +107,14 @@ final class ExportCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     Instant since = what.keepTtl() ? clock.instant() : reader.source().taken();
     OutputStream out = new BufferedOutputStream(target, BUFFER_BYTES);
-    reader.read(
-        (key, value, timeLeft) -> {
-          JsonLine line = new JsonLine(false).bytes("key", key).bytes("value", value);
-          (timeLeft == null ? line : line.text("expires_at", since.plus(timeLeft).toString()))
-              .print(out);
-          if (++keys % KEYS_PER_CHECK == 0) {
-            checkOutput();
-          }
-        });
+    reader.read((key, value, timeLeft) -> {
+      JsonLine line = new JsonLine(false).bytes("key", key).bytes("value", value);
+      (timeLeft == null ? line : line.text("expires_at", since.plus(timeLeft).toString()))
+          .print(out);
+      if (++keys % KEYS_PER_CHECK == 0) {
+        checkOutput();
+      }
+    });
     out.flush();
     checkOutput();
   }

@@ -106,12 +106,11 @@ final class SourceOptions {
       chosen
           .lastPointDate()
           .filter(source.taken()::isBefore)
-          .map(
-              last ->
-                  "it was taken at "
-                      + source.taken()
-                      + "; --at reaches later restore points, up to "
-                      + last)
+          .map(last ->
+              "it was taken at "
+                  + source.taken()
+                  + "; --at reaches later restore points, up to "
+                  + last)
           .ifPresent(console.err()::println);
     }
     return chosen;

@@ -35,11 +35,10 @@ public record DataArgument(String typed) {
     @Override
     public boolean preprocess(
         Stack<String> arguments, CommandSpec command, ArgSpec unused, Map<String, Object> info) {
-      arguments.replaceAll(
-          text ->
-              text.startsWith("-") && !FOR_THE_PARSER.matcher(text).matches()
-                  ? ByteText.carry('-') + text.substring(1)
-                  : text);
+      arguments.replaceAll(text ->
+          text.startsWith("-") && !FOR_THE_PARSER.matcher(text).matches()
+              ? ByteText.carry('-') + text.substring(1)
+              : text);
       return false;
     }
   }

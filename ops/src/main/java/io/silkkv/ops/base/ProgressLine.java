@@ -14,12 +14,11 @@ public final class ProgressLine implements AutoCloseable {
   private final Console console;
   private final Supplier<String> text;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "progress");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "progress");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   /** Asks for the text on a thread of its own. */
   public ProgressLine(Console console, Supplier<String> text) {

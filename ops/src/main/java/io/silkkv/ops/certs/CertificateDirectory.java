@@ -92,15 +92,14 @@ public final class CertificateDirectory {
 
   /** Creates what is missing of the two CAs and root's certificate. */
   public List<Path> init(Duration caLife) {
-    return collect(
-        written -> {
-          for (CertificateKind holder : holders()) {
-            written.addAll(provideCa(holder, caLife));
-          }
-          if (!Files.exists(certificate(ROOT))) {
-            written.addAll(issue(ROOT, Duration.ofDays(LEAF_DAYS)));
-          }
-        });
+    return collect(written -> {
+      for (CertificateKind holder : holders()) {
+        written.addAll(provideCa(holder, caLife));
+      }
+      if (!Files.exists(certificate(ROOT))) {
+        written.addAll(issue(ROOT, Duration.ofDays(LEAF_DAYS)));
+      }
+    });
   }
 
   /** Those that have a CA, or must have one. */
@@ -129,59 +128,56 @@ public final class CertificateDirectory {
 
   /** Makes a new key and its certificate, in place of any that the subject has. */
   public List<Path> issue(Subject subject, Duration life) {
-    return collect(
-        written -> {
-          if (subject.holder() == CertificateKind.GATEWAY) {
-            written.addAll(provideCa(CertificateKind.GATEWAY, Duration.ofDays(CA_DAYS)));
-          }
-          KeyPair keys = CertificateAuthority.newKeys();
-          X509Certificate issued =
-              signer(subject.holder()).issue(subject, keys.getPublic(), clock.instant(), life);
-          PemWriter.write(key(subject), keys.getPrivate());
-          PemWriter.write(certificate(subject), List.of(issued));
-          written.addAll(List.of(certificate(subject), key(subject)));
-        });
+    return collect(written -> {
+      if (subject.holder() == CertificateKind.GATEWAY) {
+        written.addAll(provideCa(CertificateKind.GATEWAY, Duration.ofDays(CA_DAYS)));
+      }
+      KeyPair keys = CertificateAuthority.newKeys();
+      X509Certificate issued =
+          signer(subject.holder()).issue(subject, keys.getPublic(), clock.instant(), life);
+      PemWriter.write(key(subject), keys.getPrivate());
+      PemWriter.write(certificate(subject), List.of(issued));
+      written.addAll(List.of(certificate(subject), key(subject)));
+    });
   }
 
   /** Sees to it that root and these subjects have certificates that last a while. */
   public List<Path> provide(List<Subject> subjects) {
     Duration life = Duration.ofDays(LEAF_DAYS);
-    return collect(
-        written -> {
-          written.addAll(init(Duration.ofDays(CA_DAYS)));
-          for (Subject subject : Stream.concat(Stream.of(ROOT), subjects.stream()).toList()) {
-            Path file = certificate(subject);
-            if (!Files.exists(file) || !Files.exists(key(subject))) {
-              written.addAll(issue(subject, life));
-            } else if (age(leaf(file)) != State.VALID) {
-              renew(subject.holder(), file, life);
-              written.add(file);
-            }
-          }
-        });
+    return collect(written -> {
+      written.addAll(init(Duration.ofDays(CA_DAYS)));
+      for (Subject subject : Stream.concat(Stream.of(ROOT), subjects.stream()).toList()) {
+        Path file = certificate(subject);
+        if (!Files.exists(file) || !Files.exists(key(subject))) {
+          written.addAll(issue(subject, life));
+        } else if (age(leaf(file)) != State.VALID) {
+          renew(subject.holder(), file, life);
+          written.add(file);
+        }
+      }
+    });
   }
 
   /** Issues all certificates but the CAs' again. Keys stay, so only one file changes. */
   public List<Path> renew(Duration life) {
-    return collect(
-        written -> {
-          for (Entry entry : list()) {
-            // Signing it would turn a stray file into a credential.
-            if (entry.state() == State.UNKNOWN_CA) {
-              throw bad(
-                  entry.file()
-                      + " is not from "
-                      + ca(entry.subject().holder())
-                      + "; delete it or issue it anew");
-            }
-          }
-          for (CertificateKind holder : holders()) {
-            for (Path file : leaves(holder)) {
-              renew(holder, file, life);
-              written.add(file);
-            }
-          }
-        });
+    return collect(written -> {
+      for (Entry entry : list()) {
+        // Signing it would turn a stray file into a credential.
+        if (entry.state() == State.UNKNOWN_CA) {
+          throw bad(
+              entry.file()
+                  + " is not from "
+                  + ca(entry.subject().holder())
+                  + "; delete it or issue it anew");
+        }
+      }
+      for (CertificateKind holder : holders()) {
+        for (Path file : leaves(holder)) {
+          renew(holder, file, life);
+          written.add(file);
+        }
+      }
+    });
   }
 
   private void renew(CertificateKind holder, Path file, Duration life)
@@ -196,66 +192,63 @@ public final class CertificateDirectory {
 
   /** Adds new CAs, which sign from now on. The old ones stay trusted. */
   public List<Path> rotateCa(Duration life) {
-    return collect(
-        written -> {
-          for (CertificateKind holder : holders()) {
-            List<X509Certificate> bundle = new ArrayList<>(trusted(holder));
-            CertificateAuthority ca = CertificateAuthority.create(holder, clock.instant(), life);
-            bundle.add(0, ca.certificate());
-            // The bundle first: it has the certificates of both keys.
-            PemWriter.write(ca(holder), bundle);
-            PemWriter.write(caKey(holder), ca.key());
-            written.addAll(List.of(ca(holder), caKey(holder)));
-          }
-        });
+    return collect(written -> {
+      for (CertificateKind holder : holders()) {
+        List<X509Certificate> bundle = new ArrayList<>(trusted(holder));
+        CertificateAuthority ca = CertificateAuthority.create(holder, clock.instant(), life);
+        bundle.add(0, ca.certificate());
+        // The bundle first: it has the certificates of both keys.
+        PemWriter.write(ca(holder), bundle);
+        PemWriter.write(caKey(holder), ca.key());
+        written.addAll(List.of(ca(holder), caKey(holder)));
+      }
+    });
   }
 
   /** Drops the CAs that no longer sign, unless a certificate here needs one. */
   public List<Path> retireCa() {
-    return collect(
-        written -> {
-          Map<CertificateKind, X509Certificate> kept = new EnumMap<>(CertificateKind.class);
-          for (CertificateKind holder : holders()) {
-            X509Certificate ca = signer(holder).certificate();
-            for (Path file : leaves(holder)) {
-              if (!CertificateAuthority.hasIssued(ca, leaf(file))) {
-                throw bad(
-                    file
-                        + " is not from the newest CA; run 'silkkv certs renew' and install the results first");
-              }
-            }
-            if (trusted(holder).size() > 1) {
-              kept.put(holder, ca);
-            }
+    return collect(written -> {
+      Map<CertificateKind, X509Certificate> kept = new EnumMap<>(CertificateKind.class);
+      for (CertificateKind holder : holders()) {
+        X509Certificate ca = signer(holder).certificate();
+        for (Path file : leaves(holder)) {
+          if (!CertificateAuthority.hasIssued(ca, leaf(file))) {
+            throw bad(
+                file
+                    + " is not from the newest CA; run 'silkkv certs renew' and install the results first");
           }
-          for (Map.Entry<CertificateKind, X509Certificate> one : kept.entrySet()) {
-            PemWriter.write(ca(one.getKey()), List.of(one.getValue()));
-            written.add(ca(one.getKey()));
-          }
-        });
+        }
+        if (trusted(holder).size() > 1) {
+          kept.put(holder, ca);
+        }
+      }
+      for (Map.Entry<CertificateKind, X509Certificate> one : kept.entrySet()) {
+        PemWriter.write(ca(one.getKey()), List.of(one.getValue()));
+        written.add(ca(one.getKey()));
+      }
+    });
   }
 
   /** Each CA, followed by its certificates. Reads no key. */
   public List<Entry> list() {
-    return collect(
-        entries -> {
-          for (CertificateKind holder : holders()) {
-            List<X509Certificate> cas = trusted(holder);
-            for (X509Certificate ca : cas) {
-              entries.add(new Entry(ca(holder), Subject.of(holder, ca), expiry(ca), age(ca)));
-            }
-            for (Path file : leaves(holder)) {
-              X509Certificate leaf = leaf(file);
-              boolean known = cas.stream().anyMatch(ca -> CertificateAuthority.hasIssued(ca, leaf));
-              entries.add(
-                  new Entry(
-                      file,
-                      Subject.of(holder, leaf),
-                      expiry(leaf),
-                      known ? age(leaf) : State.UNKNOWN_CA));
-            }
-          }
-        });
+    return collect(entries -> {
+      for (CertificateKind holder : holders()) {
+        List<X509Certificate> cas = trusted(holder);
+        for (X509Certificate ca : cas) {
+          entries.add(new Entry(ca(holder), Subject.of(holder, ca), expiry(ca), age(ca)));
+        }
+        for (Path file : leaves(holder)) {
+          X509Certificate leaf = leaf(file);
+          boolean known = cas.stream().anyMatch(ca -> CertificateAuthority.hasIssued(ca, leaf));
+          entries.add(
+              new Entry(
+                  file,
+                  Subject.of(holder, leaf),
+                  expiry(leaf),
+                  known ? age(leaf) : State.UNKNOWN_CA));
+        }
+      }
+    });
   }
 
   private State age(X509Certificate certificate) {
@@ -302,13 +295,12 @@ public final class CertificateDirectory {
             .map(certificate -> new CertificateAuthority(certificate, key))
             .filter(CertificateAuthority::canSign)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    bad(
-                        caKey(holder)
-                            + " is not the key of "
-                            + ca(holder)
-                            + "; put the right one there"));
+            .orElseThrow(() ->
+                bad(
+                    caKey(holder)
+                        + " is not the key of "
+                        + ca(holder)
+                        + "; put the right one there"));
     if (age(ca.certificate()) == State.EXPIRED) {
       throw bad(ca(holder) + " expired at " + ca.expiry() + "; run 'silkkv certs rotate-ca'");
     }

@@ -83,10 +83,9 @@ public record Subject(CertificateKind holder, String name, List<String> hosts) {
             : "",
         Stream.ofNullable(alternatives)
             .flatMap(Collection::stream)
-            .filter(
-                entry ->
-                    entry.get(0).equals(GeneralName.dNSName)
-                        || entry.get(0).equals(GeneralName.iPAddress))
+            .filter(entry ->
+                entry.get(0).equals(GeneralName.dNSName)
+                    || entry.get(0).equals(GeneralName.iPAddress))
             .map(entry -> String.valueOf(entry.get(1)))
             .toList());
   }

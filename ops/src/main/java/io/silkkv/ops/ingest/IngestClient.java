@@ -72,12 +72,11 @@ public final class IngestClient implements IngestCalls {
   }
 
   static ExecutorService daemons() {
-    return Executors.newCachedThreadPool(
-        task -> {
-          Thread thread = new Thread(task, "ingest");
-          thread.setDaemon(true);
-          return thread;
-        });
+    return Executors.newCachedThreadPool(task -> {
+      Thread thread = new Thread(task, "ingest");
+      thread.setDaemon(true);
+      return thread;
+    });
   }
 
   /** A table with a larger key or value is refused. */

@@ -140,11 +140,10 @@ public final class Ingester implements AutoCloseable {
       awaitAtMost(DELIVERIES - 1);
       Piece piece = next;
       var unused =
-          deliveries.submit(
-              () -> {
-                deliver(piece);
-                return piece;
-              });
+          deliveries.submit(() -> {
+            deliver(piece);
+            return piece;
+          });
       underWay++;
     }
   }

@@ -237,11 +237,10 @@ public final class LockCommand implements Callable<Integer> {
     private final CompletableFuture<Void> received = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Thread hook =
-        new Thread(
-            () -> {
-              received.complete(null);
-              closed.join();
-            });
+        new Thread(() -> {
+          received.complete(null);
+          closed.join();
+        });
 
     SignalWatch() {
       Runtime.getRuntime().addShutdownHook(hook);

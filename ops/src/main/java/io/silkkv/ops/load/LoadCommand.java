@@ -365,14 +365,13 @@ public final class LoadCommand implements Callable<Integer> {
   private RecordSink sink(AsyncKvClient client) {
     return (key, value, expiry) ->
         put(client, key, value, expiry)
-            .handle(
-                (version, error) -> {
-                  if (error == null) {
-                    return null;
-                  }
-                  Throwable cause = error instanceof CompletionException ? error.getCause() : error;
-                  throw refusal(cause == null ? error : cause);
-                });
+            .handle((version, error) -> {
+              if (error == null) {
+                return null;
+              }
+              Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+              throw refusal(cause == null ? error : cause);
+            });
   }
 
   private static RuntimeException refusal(Throwable cause) {

@@ -59,12 +59,11 @@ final class LoadMonitor implements AutoCloseable {
   /** A timer that draws often on a terminal, and seldom in a log; the caller shuts it down. */
   static ScheduledExecutorService startDrawing(Console console, Runnable draw) {
     ScheduledExecutorService timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "load-watch");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(task -> {
+          Thread thread = new Thread(task, "load-watch");
+          thread.setDaemon(true);
+          return thread;
+        });
     long drawMillis = console.interactive() ? REDRAW_MILLIS : LINE_MILLIS;
     Future<?> unusedDraw =
         timer.scheduleAtFixedRate(draw, drawMillis, drawMillis, TimeUnit.MILLISECONDS);

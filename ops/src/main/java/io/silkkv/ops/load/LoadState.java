@@ -114,14 +114,14 @@ public record LoadState(String clusterId, BulkLoader.Totals done) {
         String.format(
             Locale.ROOT,
             """
-        # How far 'silkkv load' came. Deleted when it is complete.
-        format=%s
-        cluster=%s
-        lines=%d
-        loaded=%d
-        skipped=%d
-        fingerprint=%016x
-        """,
+            # How far 'silkkv load' came. Deleted when it is complete.
+            format=%s
+            cluster=%s
+            lines=%d
+            loaded=%d
+            skipped=%d
+            fingerprint=%016x
+            """,
             FORMAT,
             clusterId,
             done.lines(),

@@ -48,10 +48,9 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   private static final String NAMES = "silkkv.archive.";
   private static final String LIB = System.getProperty("silkkv.lib", "");
   private static final int JAVA = Runtime.version().feature();
-  
-/** Pointers as in a large heap: not compressed. */
-  private static final String LARGE_HEAP =
-      "-XX:+UseZGC -Xmx512m";
+
+  /** Pointers as in a large heap: not compressed. */
+  private static final String LARGE_HEAP = "-XX:+UseZGC -Xmx512m";
 
   private final Console console;
 
@@ -87,8 +86,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Launcher launcher = Launcher.ofThisProcess();
     if (classes != null) {
-      new CommandArchive(launcher, into)
-          .learnFrom(classes);
+      new CommandArchive(launcher, into).learnFrom(classes);
       return ExitCode.OK;
     }
     Path file = named("nodes").orElseThrow();
@@ -182,9 +180,8 @@ public final class ClassArchiveCommand implements Callable<Integer> {
       archives.add(
           new NodeArchive(root.resolve("classes.archive"), named("nodes").orElseThrow(), ""));
       named("large")
-          .ifPresent(
-              file ->
-                  archives.add(new NodeArchive(root.resolve("large.archive"), file, LARGE_HEAP)));
+          .ifPresent(file ->
+              archives.add(new NodeArchive(root.resolve("large.archive"), file, LARGE_HEAP)));
       Map<String, Path> lists = run(root.resolve("cluster"), archives, commands);
       for (NodeArchive archive : archives) {
         AtomicFiles.copy(archive.draft(), archive.target());

@@ -193,17 +193,17 @@ public final class ClusterDirectory implements AutoCloseable {
         String.format(
             Locale.ROOT,
             """
-        # A local SilkKV cluster; written by 'silkkv up'.
-        format: %d
-        id: %s
-        nodes: %d
-        base-port: %d
-        shards: %d
-        split-at: %s
-        groups: %d
-        tls: %b
-        founded: %b
-        """,
+            # A local SilkKV cluster; written by 'silkkv up'.
+            format: %d
+            id: %s
+            nodes: %d
+            base-port: %d
+            shards: %d
+            split-at: %s
+            groups: %d
+            tls: %b
+            founded: %b
+            """,
             spec.tls() ? TLS_FORMAT : FORMAT,
             quote(spec.clusterId().toString()),
             spec.nodes(),
@@ -231,32 +231,31 @@ public final class ClusterDirectory implements AutoCloseable {
     DataDirectory.createPrivate(logDirectory(nodeId));
     String members =
         spec.nodeIds().stream()
-            .map(
-                id ->
-                    String.format(
-                        Locale.ROOT,
-                        "    - {id: %s, address: %s, raft-address: %s, http-address: %s}\n",
-                        id,
-                        quote(spec.address(id)),
-                        quote(spec.raftAddress(id)),
-                        quote(spec.httpAddress(id))))
+            .map(id ->
+                String.format(
+                    Locale.ROOT,
+                    "    - {id: %s, address: %s, raft-address: %s, http-address: %s}\n",
+                    id,
+                    quote(spec.address(id)),
+                    quote(spec.raftAddress(id)),
+                    quote(spec.httpAddress(id))))
             .collect(Collectors.joining());
     AtomicFiles.write(
         configFile(nodeId),
         String.format(
                 Locale.ROOT,
                 """
-        # Written by 'silkkv up' at every start; change settings with --set.
-        cluster:
-          id: %s
-          bootstrap: %b
-          shards: %d
-          split-at: %s
-        %s  nodes:
-        %snode:
-          id: %s
-          data-dir: %s
-        """,
+                # Written by 'silkkv up' at every start; change settings with --set.
+                cluster:
+                  id: %s
+                  bootstrap: %b
+                  shards: %d
+                  split-at: %s
+                %s  nodes:
+                %snode:
+                  id: %s
+                  data-dir: %s
+                """,
                 quote(spec.clusterId().toString()),
                 bootstrap,
                 spec.shards(),

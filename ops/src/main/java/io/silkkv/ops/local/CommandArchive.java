@@ -76,8 +76,7 @@ record CommandArchive(Launcher launcher, Path file) {
    * Adds the lists of a user's own commands, unless another process is at work. What the JVM
    * refuses is not tried again: an empty list marks that, and an empty archive if there is none.
    */
-  void learnFrom(Map<String, Path> added)
-      throws IOException, InterruptedException {
+  void learnFrom(Map<String, Path> added) throws IOException, InterruptedException {
     Optional<ArchiveLock> lock = ArchiveLock.tryTake(file.resolveSibling("client.lock"));
     if (lock.isEmpty()) {
       return;
@@ -85,7 +84,7 @@ record CommandArchive(Launcher launcher, Path file) {
     try {
       if (!Files.exists(file)) {
         removeOthers();
-        } else if (added.keySet().stream().map(lists()::resolve).allMatch(Files::exists)) {
+      } else if (added.keySet().stream().map(lists()::resolve).allMatch(Files::exists)) {
         return;
       }
       add(added);
@@ -112,8 +111,6 @@ record CommandArchive(Launcher launcher, Path file) {
       }
     }
   }
-
-
 
   private void kv(String javaOptions, String... arguments)
       throws IOException, InterruptedException {

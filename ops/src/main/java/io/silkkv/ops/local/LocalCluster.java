@@ -191,10 +191,8 @@ public final class LocalCluster implements AutoCloseable {
   public void shareDisk(List<String> settings) throws IOException {
     if (nodes.size() > 1
         && settings.stream()
-            .noneMatch(
-                setting ->
-                    setting.matches(
-                        "(io\\.(device-rate|probe-millis|policy)|node\\.data-dirs)=.*"))) {
+            .noneMatch(setting ->
+                setting.matches("(io\\.(device-rate|probe-millis|policy)|node\\.data-dirs)=.*"))) {
       directory.shareDisk(nodes.size(), nanoClock);
     }
   }

@@ -199,16 +199,15 @@ public final class UpCommand implements Callable<Integer> {
     var unused =
         gateway
             .onExit()
-            .thenAccept(
-                process -> {
-                  if (!stopping) {
-                    console.report(
-                        "the Redis gateway "
-                            + NodeProcess.describe(process.exitValue())
-                            + "; 'silkkv resp' starts another. Its log: "
-                            + gateway.logFile());
-                  }
-                });
+            .thenAccept(process -> {
+              if (!stopping) {
+                console.report(
+                    "the Redis gateway "
+                        + NodeProcess.describe(process.exitValue())
+                        + "; 'silkkv resp' starts another. Its log: "
+                        + gateway.logFile());
+              }
+            });
   }
 
   private void printWait(LocalCluster cluster, NodeProcess node) {
@@ -300,12 +299,11 @@ public final class UpCommand implements Callable<Integer> {
     for (NodeProcess node : cluster.nodes()) {
       ends.add(
           node.onExit()
-              .thenAccept(
-                  process -> {
-                    if (!stopping) {
-                      reportDeath(cluster, node, process.exitValue());
-                    }
-                  }));
+              .thenAccept(process -> {
+                if (!stopping) {
+                  reportDeath(cluster, node, process.exitValue());
+                }
+              }));
     }
     CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)).join();
     awaitHookIfStopping();

@@ -146,14 +146,13 @@ final class MemberOptions {
       ClusterStatus status = new ClusterStatus(map, admin.statuses(map));
       return new ChangeWaits(status)
           .ofAny(concerned)
-          .or(
-              () ->
-                  status
-                      .coordinator()
-                      .flatMap(admin::placementAt)
-                      .map(PlacementText::attention)
-                      .filter(notes -> !notes.isEmpty())
-                      .map(notes -> "the planner: " + notes.get(0)))
+          .or(() ->
+              status
+                  .coordinator()
+                  .flatMap(admin::placementAt)
+                  .map(PlacementText::attention)
+                  .filter(notes -> !notes.isEmpty())
+                  .map(notes -> "the planner: " + notes.get(0)))
           .map(what -> "it waits for " + what);
     } catch (OpsException noNodeAnswers) {
       return Optional.empty();

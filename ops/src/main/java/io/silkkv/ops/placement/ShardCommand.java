@@ -140,17 +140,16 @@ public final class ShardCommand implements Runnable {
           .filter(found -> found.replicaOn(node) != null)
           .map(found -> found.replicas().size() - 1)
           .filter(left -> left > 0 && left < map.policy().replicas())
-          .map(
-              left ->
-                  "shard "
-                      + shard
-                      + " would keep "
-                      + left
-                      + " of "
-                      + map.policy().replicas()
-                      + " replicas, so "
-                      + (left == 1 ? "one lost disk loses its data" : "fewer nodes may fail")
-                      + "; none is added until 'silkkv placement release'");
+          .map(left ->
+              "shard "
+                  + shard
+                  + " would keep "
+                  + left
+                  + " of "
+                  + map.policy().replicas()
+                  + " replicas, so "
+                  + (left == 1 ? "one lost disk loses its data" : "fewer nodes may fail")
+                  + "; none is added until 'silkkv placement release'");
     }
   }
 

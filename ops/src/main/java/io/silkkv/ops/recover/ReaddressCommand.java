@@ -52,12 +52,11 @@ public final class ReaddressCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return OfflineWork.exitCode(
-        () -> {
-          NodeConfig loaded = NodeConfigLoader.load(config, console.environment(), settings, AMPLE);
-          Readdress.run(loaded, moves -> confirm(loaded.self(), moves));
-          console.out().println("Done. Start the node as usual.");
-        });
+    return OfflineWork.exitCode(() -> {
+      NodeConfig loaded = NodeConfigLoader.load(config, console.environment(), settings, AMPLE);
+      Readdress.run(loaded, moves -> confirm(loaded.self(), moves));
+      console.out().println("Done. Start the node as usual.");
+    });
   }
 
   private void confirm(NodeConfig.Member self, AddressChanges moves) {

@@ -163,12 +163,11 @@ public final class BackupReader implements AutoCloseable {
     NavigableMap<Slice, Edit> edits =
         VotedEdits.of(committed(image, downloads), shard.clockMillis(), deleted);
     Overlay overlay = new Overlay(new ArrayDeque<>(edits.subMap(from, to).values())::poll, sink);
-    tables.into(
-        (key, value, millisLeft) -> {
-          if (deleted.versionAt(key) == 0) {
-            overlay.accept(key, value, millisLeft);
-          }
-        });
+    tables.into((key, value, millisLeft) -> {
+      if (deleted.versionAt(key) == 0) {
+        overlay.accept(key, value, millisLeft);
+      }
+    });
     overlay.finish();
   }
 

@@ -48,14 +48,12 @@ public record RestorableRules(AccessRules rules, boolean needsCredentials, boole
             .clearTokens();
     then.getRolesMap().keySet().stream()
         .filter(now::containsRoles)
-        .forEach(
-            role ->
-                both.putRoles(role, common(then.getRolesOrThrow(role), now.getRolesOrThrow(role))));
+        .forEach(role ->
+            both.putRoles(role, common(then.getRolesOrThrow(role), now.getRolesOrThrow(role))));
     then.getUsersMap().keySet().stream()
         .filter(now::containsUsers)
-        .forEach(
-            user ->
-                both.putUsers(user, common(then.getUsersOrThrow(user), now.getUsersOrThrow(user))));
+        .forEach(user ->
+            both.putUsers(user, common(then.getUsersOrThrow(user), now.getUsersOrThrow(user))));
     then.getTokensMap().keySet().stream()
         .filter(id -> then.getTokensOrThrow(id).equals(now.getTokensMap().get(id)))
         .forEach(id -> both.putTokens(id, then.getTokensOrThrow(id)));

@@ -134,14 +134,13 @@ public final class Restore {
     try (Ingester ingester = new Ingester(cluster, options)) {
       reader.read(
           part,
-          living(
-              (key, value, millisLeft) -> {
-                if (millisLeft == KeySink.PERMANENT) {
-                  ingester.add(key, value);
-                } else {
-                  batches.add(key, value, millisLeft);
-                }
-              }));
+          living((key, value, millisLeft) -> {
+            if (millisLeft == KeySink.PERMANENT) {
+              ingester.add(key, value);
+            } else {
+              batches.add(key, value, millisLeft);
+            }
+          }));
       add(batches.finish().plus(ingester.finish()));
     }
   }
@@ -162,13 +161,12 @@ public final class Restore {
                   client, LiveKeys.in(names.apply(part)).keysOnly(), other -> newer.increment())) {
             reader.read(
                 part,
-                names.before(
-                    (key, value, millisLeft) -> {
-                      if (leftNow(millisLeft) != EXPIRED) {
-                        checkSize(key, value);
-                        (live.find(key) == null ? missing : common).increment();
-                      }
-                    }));
+                names.before((key, value, millisLeft) -> {
+                  if (leftNow(millisLeft) != EXPIRED) {
+                    checkSize(key, value);
+                    (live.find(key) == null ? missing : common).increment();
+                  }
+                }));
             live.finish();
           }
         });
@@ -237,12 +235,11 @@ public final class Restore {
               new LiveKeys(client, LiveKeys.in(names.apply(part)).keysOnly(), other -> {})) {
             reader.read(
                 part,
-                names.before(
-                    (key, value, millisLeft) -> {
-                      if (live.find(key) == null) {
-                        puts.accept(key, value, millisLeft);
-                      }
-                    }));
+                names.before((key, value, millisLeft) -> {
+                  if (live.find(key) == null) {
+                    puts.accept(key, value, millisLeft);
+                  }
+                }));
           }
           add(batches.finish());
         });

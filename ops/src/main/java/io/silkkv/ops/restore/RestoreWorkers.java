@@ -52,11 +52,10 @@ public record RestoreWorkers(int count) {
         for (int i = first; i < parts.size(); i += stride) {
           P part = parts.get(i);
           var unused =
-              tasks.submit(
-                  () -> {
-                    work.on(part);
-                    return part;
-                  });
+              tasks.submit(() -> {
+                work.on(part);
+                return part;
+              });
         }
       }
       for (int ended = 0; ended < parts.size(); ended++) {

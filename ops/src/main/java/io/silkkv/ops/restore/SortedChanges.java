@@ -150,12 +150,11 @@ final class SortedChanges implements AutoCloseable {
         new DataInputStream(
             new BufferedInputStream(Files.newInputStream(file(shard)), BUFFER_BYTES))) {
       Overlay overlay = new Overlay(() -> next(in, from, to), sink);
-      base.into(
-          (key, value, millisLeft) -> {
-            if (deleted.versionAt(key) == 0) {
-              overlay.accept(key, value, KeySink.aged(millisLeft, passed));
-            }
-          });
+      base.into((key, value, millisLeft) -> {
+        if (deleted.versionAt(key) == 0) {
+          overlay.accept(key, value, KeySink.aged(millisLeft, passed));
+        }
+      });
       overlay.finish();
     }
   }

@@ -64,13 +64,12 @@ public final class SplitAndScatter {
     List<NodeInfo> nodes = new ArrayList<>();
     admin
         .statuses(map)
-        .forEach(
-            (node, said) -> {
-              NodeStatus status = said.status();
-              if (!node.draining() && status != null && !status.getDisk().getFull()) {
-                nodes.add(node);
-              }
-            });
+        .forEach((node, said) -> {
+          NodeStatus status = said.status();
+          if (!node.draining() && status != null && !status.getDisk().getFull()) {
+            nodes.add(node);
+          }
+        });
     int replicas = map.shards().get(0).staying().size();
     if (nodes.size() <= replicas || nodes.stream().allMatch(node -> hasShard(map, node))) {
       return;

@@ -71,11 +71,10 @@ public final class ChangeWaits {
   private String of(Group group) {
     return coordinator()
         .or(() -> leader(group))
-        .or(
-            () ->
-                group.withdrawing()
-                    ? Optional.of(byLeader(group, "stop the change"))
-                    : Optional.empty())
+        .or(() ->
+            group.withdrawing()
+                ? Optional.of(byLeader(group, "stop the change"))
+                : Optional.empty())
         .or(() -> first(group.learners(), learner -> newReplica(group, learner.nodeId())))
         .or(() -> majority(group, group.staying()))
         .orElseGet(() -> hasVoters(group) ? recorded(group) : byLeader(group, "change the voters"));
@@ -112,18 +111,17 @@ public final class ChangeWaits {
     GroupStatus member = status.members(group.number()).get(nodeId);
     return freeSpace(nodeId)
         .or(() -> informed(nodeId))
-        .or(
-            () -> {
-              if (member == null || member.getLeaderNodeId().isEmpty()) {
-                return Optional.of(byLeader(group, "reach the Raft port of " + nodeId));
-              }
-              if (!member.getWhole()) {
-                return Optional.of(copy(nodeId, ClusterStatus.lacking(member)));
-              }
-              return voters(group).contains(Objects.requireNonNull(node(nodeId)).getPeerId())
-                  ? Optional.empty()
-                  : Optional.of(nodeId + " to catch up with the log");
-            });
+        .or(() -> {
+          if (member == null || member.getLeaderNodeId().isEmpty()) {
+            return Optional.of(byLeader(group, "reach the Raft port of " + nodeId));
+          }
+          if (!member.getWhole()) {
+            return Optional.of(copy(nodeId, ClusterStatus.lacking(member)));
+          }
+          return voters(group).contains(Objects.requireNonNull(node(nodeId)).getPeerId())
+              ? Optional.empty()
+              : Optional.of(nodeId + " to catch up with the log");
+        });
   }
 
   private String copy(String nodeId, List<Long> shardIds) {
@@ -158,12 +156,11 @@ public final class ChangeWaits {
     Group target = Objects.requireNonNull(map.group(handover.to()));
     return leader(target)
         .or(() -> majority(target, target.replicas()))
-        .or(
-            () ->
-                Optional.of(
-                    isHeld(target, shardId)
-                        ? recorded(target)
-                        : "group " + target.number() + " to adopt and flush shard " + shardId));
+        .or(() ->
+            Optional.of(
+                isHeld(target, shardId)
+                    ? recorded(target)
+                    : "group " + target.number() + " to adopt and flush shard " + shardId));
   }
 
   private String merge(Group group, Merge merge) {

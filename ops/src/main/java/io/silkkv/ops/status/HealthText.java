@@ -27,24 +27,22 @@ final class HealthText {
     List<String> notes = new ArrayList<>();
     status
         .nodes()
-        .forEach(
-            (node, answer) -> {
-              NodeStatus said = answer.status();
-              HealthStatus health =
-                  said == null ? HealthStatus.getDefaultInstance() : said.getHealth();
-              problems(status, node).forEach(problem -> notes.add(node.nodeId() + " " + problem));
-              if (!health.getSlow().isEmpty()) {
-                notes.add(
-                    node.nodeId() + " is slow and gives up its leaderships: " + health.getDetail());
-              }
-              if (health.getCutOffFromCount() > 0) {
-                notes.add(
-                    node.nodeId()
-                        + " cannot reach "
-                        + String.join(", ", health.getCutOffFromList())
-                        + ", although other nodes can");
-              }
-            });
+        .forEach((node, answer) -> {
+          NodeStatus said = answer.status();
+          HealthStatus health = said == null ? HealthStatus.getDefaultInstance() : said.getHealth();
+          problems(status, node).forEach(problem -> notes.add(node.nodeId() + " " + problem));
+          if (!health.getSlow().isEmpty()) {
+            notes.add(
+                node.nodeId() + " is slow and gives up its leaderships: " + health.getDetail());
+          }
+          if (health.getCutOffFromCount() > 0) {
+            notes.add(
+                node.nodeId()
+                    + " cannot reach "
+                    + String.join(", ", health.getCutOffFromList())
+                    + ", although other nodes can");
+          }
+        });
     return notes;
   }
 

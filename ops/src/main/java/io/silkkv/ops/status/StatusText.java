@@ -102,30 +102,28 @@ public final class StatusText {
     return map.groups().stream()
         .map(Group::number)
         .filter(group -> status.stalledMillis(group) > 0)
-        .map(
-            group ->
-                "group "
-                    + group
-                    + " is stalled: its leader "
-                    + status.leader(group)
-                    + " has had writes to commit for "
-                    + upTime(status.stalledMillis(group))
-                    + " and has committed none; check the disks of its replicas, and that large"
-                    + " packets pass between them")
+        .map(group ->
+            "group "
+                + group
+                + " is stalled: its leader "
+                + status.leader(group)
+                + " has had writes to commit for "
+                + upTime(status.stalledMillis(group))
+                + " and has committed none; check the disks of its replicas, and that large"
+                + " packets pass between them")
         .toList();
   }
 
   private List<String> fullDisks() {
     return status.full().stream()
-        .map(
-            node ->
-                "the shards on "
-                    + node.getNodeId()
-                    + " take only deletes: its disk is full, with "
-                    + ByteSize.rounded(node.getDisk().getFreeBytes())
-                    + " free and a reserve of "
-                    + ByteSize.rounded(node.getDisk().getReservedBytes())
-                    + "; see 'silkkv placement explain'")
+        .map(node ->
+            "the shards on "
+                + node.getNodeId()
+                + " take only deletes: its disk is full, with "
+                + ByteSize.rounded(node.getDisk().getFreeBytes())
+                + " free and a reserve of "
+                + ByteSize.rounded(node.getDisk().getReservedBytes())
+                + "; see 'silkkv placement explain'")
         .toList();
   }
 
@@ -272,9 +270,8 @@ public final class StatusText {
   private List<String> groupChanges() {
     return map.groups().stream()
         .filter(group -> group.changing() && map.shardsOf(group.number()).size() != 1)
-        .map(
-            group ->
-                "pending in group " + group.number() + ": " + ShardText.replicas(group.replicas()))
+        .map(group ->
+            "pending in group " + group.number() + ": " + ShardText.replicas(group.replicas()))
         .toList();
   }
 
@@ -305,13 +302,12 @@ public final class StatusText {
         .map(StatusOrFailure::status)
         .filter(Objects::nonNull)
         .filter(node -> ReleaseVersion.isTooOld(node.getVersion()))
-        .map(
-            node ->
-                "node "
-                    + node.getNodeId()
-                    + " runs a release before "
-                    + ReleaseVersion.OLDEST_PEER
-                    + "; upgrade it (docs/operate/upgrade.md)")
+        .map(node ->
+            "node "
+                + node.getNodeId()
+                + " runs a release before "
+                + ReleaseVersion.OLDEST_PEER
+                + "; upgrade it (docs/operate/upgrade.md)")
         .toList();
   }
 

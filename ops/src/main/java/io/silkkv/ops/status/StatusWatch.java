@@ -71,28 +71,27 @@ final class StatusWatch {
    */
   String sample(Map<NodeInfo, StatusOrFailure> statuses, long nanos) {
     StringBuilder text = new StringBuilder();
-    statuses.forEach(
-        (info, answer) -> {
-          Node node = nodes.computeIfAbsent(info.nodeId(), unused -> new Node());
-          NodeStatus status = answer.status();
-          text.append(info.nodeId()).append("  ").append(info.address()).append("  ");
-          if (status == null) {
-            text.append(answer.failure()).append('\n');
-            node.last = null;
-          } else {
-            text.append(head(status.getIo())).append('\n');
-            NodeStatus last = node.last;
-            // A node that has started again counts from zero.
-            if (last != null && last.getUptimeMillis() <= status.getUptimeMillis()) {
-              double seconds = (nanos - node.lastNanos) / 1e9;
-              text.append(traffic(node, last, status, seconds));
-              text.append(requests(last, status, seconds));
-            }
-            node.last = status;
-            node.lastNanos = nanos;
-          }
-          text.append('\n');
-        });
+    statuses.forEach((info, answer) -> {
+      Node node = nodes.computeIfAbsent(info.nodeId(), unused -> new Node());
+      NodeStatus status = answer.status();
+      text.append(info.nodeId()).append("  ").append(info.address()).append("  ");
+      if (status == null) {
+        text.append(answer.failure()).append('\n');
+        node.last = null;
+      } else {
+        text.append(head(status.getIo())).append('\n');
+        NodeStatus last = node.last;
+        // A node that has started again counts from zero.
+        if (last != null && last.getUptimeMillis() <= status.getUptimeMillis()) {
+          double seconds = (nanos - node.lastNanos) / 1e9;
+          text.append(traffic(node, last, status, seconds));
+          text.append(requests(last, status, seconds));
+        }
+        node.last = status;
+        node.lastNanos = nanos;
+      }
+      text.append('\n');
+    });
     return text.toString();
   }
 

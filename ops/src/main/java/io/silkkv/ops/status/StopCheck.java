@@ -33,12 +33,11 @@ record StopCheck(ClusterStatus earlier, ClusterStatus later, NodeInfo node) {
   List<String> outages() {
     return groups().stream()
         .filter(group -> voters(group).contains(node.peerId()) && isSmall(voters(group)))
-        .map(
-            group ->
-                name(group)
-                    + " has fewer than three voters, and does not serve while "
-                    + node.nodeId()
-                    + " is down")
+        .map(group ->
+            name(group)
+                + " has fewer than three voters, and does not serve while "
+                + node.nodeId()
+                + " is down")
         .toList();
   }
 

@@ -63,10 +63,8 @@ final class Bundle {
         (node, request) ->
             nodes
                 .recording(node, request)
-                .thenApply(
-                    each ->
-                        new Inquiry.Answer(
-                            KeyMask.concealed(each.recording()), each.askedMillis()));
+                .thenApply(each ->
+                    new Inquiry.Answer(KeyMask.concealed(each.recording()), each.askedMillis()));
     var inquiry = new Inquiry(ClusterMembers.of(map), concealed, clock, true);
     WhyReport report = inquiry.why(range.fromMillis(), range.toMillis());
     try {

@@ -88,10 +88,9 @@ public record WhyText(ZoneId zone) {
       return List.of(plural(slow, "slow period") + range + ".");
     }
     if (report.getUnknownList().stream()
-        .anyMatch(
-            each ->
-                each.getToMillis() - each.getFromMillis()
-                    == report.getToMillis() - report.getFromMillis())) {
+        .anyMatch(each ->
+            each.getToMillis() - each.getFromMillis()
+                == report.getToMillis() - report.getFromMillis())) {
       return List.of("Nothing is known of the time" + range + ".");
     }
     String calls = plural(report.getCalls(), "call");
@@ -241,14 +240,13 @@ public record WhyText(ZoneId zone) {
 
   private static String keys(List<HotKey> keys, String unit) {
     return keys.stream()
-        .map(
-            key ->
-                (key.getKey().isEmpty() ? "not shown" : '"' + key.getKey() + '"')
-                    + " ("
-                    + count(key.getCount())
-                    + " "
-                    + unit
-                    + ")")
+        .map(key ->
+            (key.getKey().isEmpty() ? "not shown" : '"' + key.getKey() + '"')
+                + " ("
+                + count(key.getCount())
+                + " "
+                + unit
+                + ")")
         .collect(Collectors.joining(", "));
   }
 

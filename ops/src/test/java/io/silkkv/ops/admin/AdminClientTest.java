@@ -123,10 +123,9 @@ class AdminClientTest {
 
   private void knows(int node, Map<Long, String> leaders) {
     GetShardMapResponse.Builder answer = GetShardMapResponse.newBuilder().setMap(map.toProto());
-    leaders.forEach(
-        (shard, leader) ->
-            answer.addLeaders(
-                ShardLeader.newBuilder().setShardId(shard).setGroup(shard).setNodeId(leader)));
+    leaders.forEach((shard, leader) ->
+        answer.addLeaders(
+            ShardLeader.newBuilder().setShardId(shard).setGroup(shard).setNodeId(leader)));
     nodes.get(node - 1).answer = answer.build();
   }
 
@@ -234,13 +233,12 @@ class AdminClientTest {
                 KvErrors.refused(Reason.PERMISSION_DENIED, "no admin"))
             .iterator();
     try (AdminClient admin = new AdminClient(List.of(address(1)), DEADLINE)) {
-      assertThatThrownBy(
-              () ->
-                  admin.atLeader(
-                      FIRST,
-                      leader -> {
-                        throw KvErrors.toStatus(answers.next());
-                      }))
+      assertThatThrownBy(() ->
+              admin.atLeader(
+                  FIRST,
+                  leader -> {
+                    throw KvErrors.toStatus(answers.next());
+                  }))
           .hasMessageContaining("no admin")
           .isInstanceOfSatisfying(
               OpsException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.DENIED));

@@ -53,9 +53,8 @@ class CertificateDirectoryTest {
 
     X509Certificate issued = Pem.certificates(certs.certificate(gateway)).get(0);
     assertThat(CertificateKind.values())
-        .filteredOn(
-            holder ->
-                CertificateAuthority.hasIssued(Pem.certificates(certs.ca(holder)).get(0), issued))
+        .filteredOn(holder ->
+            CertificateAuthority.hasIssued(Pem.certificates(certs.ca(holder)).get(0), issued))
         .containsExactly(CertificateKind.GATEWAY);
     assertThat(issued.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.1");
   }

@@ -70,9 +70,8 @@ class HelmChartIT {
     String annotation = NODES + ".spec.template.metadata.annotations." + Rendered.CONFIG;
     render(values)
         .values()
-        .forEach(
-            (path, value) ->
-                chart.put(path.replace(annotation, "ConfigMap/silkkv.data.node.yaml"), value));
+        .forEach((path, value) ->
+            chart.put(path.replace(annotation, "ConfigMap/silkkv.data.node.yaml"), value));
     // Kustomize may not know that policies have no namespace.
     String wrapping =
         "ConfigMap/silkkv\\.(apiVersion|kind|metadata).*|.*volumes\\.0\\.(configMap|downwardAPI).*"
@@ -142,14 +141,13 @@ class HelmChartIT {
         .noneMatch(value -> value.matches(".*(silkkv|nodes)\\.silkkv\\b.*"));
     chart
         .objects()
-        .forEach(
-            (key, object) -> {
-              if (key.matches(CLUSTER_WIDE)) {
-                assertThat(key).endsWith("-shop");
-              } else {
-                assertThat(at(object, "metadata.namespace").getAsString()).isEqualTo("shop");
-              }
-            });
+        .forEach((key, object) -> {
+          if (key.matches(CLUSTER_WIDE)) {
+            assertThat(key).endsWith("-shop");
+          } else {
+            assertThat(at(object, "metadata.namespace").getAsString()).isEqualTo("shop");
+          }
+        });
     assertThat(config(chart).self().address()).hasToString("silkkv-0.silkkv-nodes.shop.svc:7400");
   }
 

@@ -321,9 +321,8 @@ class KubernetesManifestsTest {
 
   static NodeConfig load(Path file, String namespace, String pod, Map<String, String> environment) {
     Map<String, String> all = new HashMap<>(environment);
-    all.replaceAll(
-        (name, value) ->
-            value.replace("$(SILKKV_NODE_ID)", pod).replace("$(POD_NAMESPACE)", namespace));
+    all.replaceAll((name, value) ->
+        value.replace("$(SILKKV_NODE_ID)", pod).replace("$(POD_NAMESPACE)", namespace));
     all.put("SILKKV_NODE_ID", pod);
     all.put("SILKKV_NODE_DATA_DIR", "/var/lib/silkkv/data");
     all.put("SILKKV_NODE_LISTEN_HOST", "0.0.0.0");

@@ -128,19 +128,17 @@ class KubernetesScaleIT {
   /** A node is only ready once the shard map lists it. */
   private void awaitReady(int pod) {
     Awaitility.await()
-        .failFast(
-            () -> {
-              for (var each : pods.entrySet()) {
-                assertThat(each.getValue().isAlive())
-                    .as(Files.readString(root.resolve(each.getKey() + ".err")))
-                    .isTrue();
-              }
-            })
-        .untilAsserted(
-            () ->
-                assertThat(root.resolve(pod + ".out"))
-                    .content()
-                    .contains(
-                        "ready node=silkkv-" + pod + " address=silkkv-" + pod + DOMAIN + ":7400"));
+        .failFast(() -> {
+          for (var each : pods.entrySet()) {
+            assertThat(each.getValue().isAlive())
+                .as(Files.readString(root.resolve(each.getKey() + ".err")))
+                .isTrue();
+          }
+        })
+        .untilAsserted(() ->
+            assertThat(root.resolve(pod + ".out"))
+                .content()
+                .contains(
+                    "ready node=silkkv-" + pod + " address=silkkv-" + pod + DOMAIN + ":7400"));
   }
 }

@@ -65,11 +65,10 @@ class DeliveryTest {
   @ParameterizedTest
   @ValueSource(strings = {"APPLIED", "SPLIT"})
   void afterALostAnswerTheShardDecidesWhetherToCutAgain(String end) throws Exception {
-    nodes.answers.add(
-        () -> {
-          nodes.splits.add(ByteString.copyFromUtf8("m"));
-          throw Status.UNAVAILABLE.asRuntimeException();
-        });
+    nodes.answers.add(() -> {
+      nodes.splits.add(ByteString.copyFromUtf8("m"));
+      throw Status.UNAVAILABLE.asRuntimeException();
+    });
     nodes.answers.add(() -> Outcome.valueOf(end));
     assertThat(delivery.run(LONG)).hasToString(end);
     assertThat(nodes.commits).hasSize(2).containsOnly(nodes.commits.get(0));

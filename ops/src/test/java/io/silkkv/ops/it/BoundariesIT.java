@@ -59,11 +59,10 @@ class BoundariesIT {
     List<String> seen = new ArrayList<>();
 
     try (KvScan scan = client.scan(options)) {
-      scan.forEachRemaining(
-          entry -> {
-            seen.add(entry.keyText());
-            disturb(prefix, seen.size());
-          });
+      scan.forEachRemaining(entry -> {
+        seen.add(entry.keyText());
+        disturb(prefix, seen.size());
+      });
     }
 
     assertWhole(seen, prefix, reverse);
@@ -190,14 +189,13 @@ class BoundariesIT {
   private static void change(String key, boolean boundary, BiConsumer<ShardMap, ByteString> ask) {
     ByteString at = ByteString.copyFromUtf8(key);
     TestCluster.within(TestCluster.START_LIMIT)
-        .until(
-            () -> {
-              ShardMap map = cluster.admin().map().shards();
-              boolean done = map.find(at).start().equals(at) == boundary;
-              if (!done && map.atRest(map.find(at).shardId())) {
-                ask.accept(map, at);
-              }
-              return done;
-            });
+        .until(() -> {
+          ShardMap map = cluster.admin().map().shards();
+          boolean done = map.find(at).start().equals(at) == boundary;
+          if (!done && map.atRest(map.find(at).shardId())) {
+            ask.accept(map, at);
+          }
+          return done;
+        });
   }
 }

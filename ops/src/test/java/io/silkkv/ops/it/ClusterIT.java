@@ -226,11 +226,10 @@ class ClusterIT {
     String victim;
     try {
       Future<?> load =
-          thread.submit(
-              () -> {
-                load(file, sink(third));
-                return null;
-              });
+          thread.submit(() -> {
+            load(file, sink(third));
+            return null;
+          });
       assertThat(third.await(60, TimeUnit.SECONDS)).isTrue();
       victim = cluster.leader(DATA_SHARD);
       cluster.node(victim).kill();
@@ -267,13 +266,12 @@ class ClusterIT {
     cluster.awaitCaughtUp(follower, DATA_SHARD);
     String address = cluster.local().spec().address(follower);
     Awaitility.await()
-        .until(
-            () -> {
-              cluster.admin().flush(address);
-              return cluster.admin().groups(address).stream()
-                  .filter(group -> group.getShardsList().contains(DATA_SHARD))
-                  .allMatch(group -> group.getFlushedIndex() >= group.getAppliedIndex());
-            });
+        .until(() -> {
+          cluster.admin().flush(address);
+          return cluster.admin().groups(address).stream()
+              .filter(group -> group.getShardsList().contains(DATA_SHARD))
+              .allMatch(group -> group.getFlushedIndex() >= group.getAppliedIndex());
+        });
     for (int i = 0; i < 50; i++) {
       cluster.client().put("0/replay-" + i, "value");
     }

@@ -148,11 +148,10 @@ class ConsoleFaultsIT {
       calls.awaitServed(10);
       slowest = calls.slowest();
       double waited = (double) slowest.millis() / 1e3;
-      browser.await(
-          () ->
-              assertThat(tab.curve("Write p99"))
-                  .as("the client has waited %s s", waited)
-                  .anyMatch(p99 -> p99 > waited / 2 && p99 < waited * 1.5));
+      browser.await(() ->
+          assertThat(tab.curve("Write p99"))
+              .as("the client has waited %s s", waited)
+              .anyMatch(p99 -> p99 > waited / 2 && p99 < waited * 1.5));
       assertThat(tab.calls("Writes")).isPositive();
     }
     browser.await(() -> assertThat(tab.curve("Writes")).endsWith(0.0, 0.0, 0.0, 0.0));
@@ -252,13 +251,12 @@ class ConsoleFaultsIT {
     for (String command :
         List.of("status --json", "placement explain --shards", "why --json", "slow")) {
       TestCluster.within(LIMIT)
-          .untilAsserted(
-              () -> {
-                assertThat(run(root, command)).containsAnyOf("secret/", "first/");
-                assertThat(run(mia, command))
-                    .contains("n1")
-                    .doesNotContain("secret/", "first/", "long/");
-              });
+          .untilAsserted(() -> {
+            assertThat(run(root, command)).containsAnyOf("secret/", "first/");
+            assertThat(run(mia, command))
+                .contains("n1")
+                .doesNotContain("secret/", "first/", "long/");
+          });
     }
     assertThat(run(mia, "status"))
         .contains("(hidden 0002)", "shard map " + cluster.admin().map().shards().version());
@@ -271,13 +269,12 @@ class ConsoleFaultsIT {
             .build()) {
       assertThatThrownBy(() -> client.put("m", "v")).hasMessageContaining("needs write");
       TestCluster.within(LIMIT)
-          .until(
-              () -> {
-                asRoot("role", "add", "all");
-                asRoot("role", "grant", "all", "readwrite", "--all-keys");
-                asRoot("user", "grant", "mia", "all");
-                return run(mia, "status").contains("secret/alice");
-              });
+          .until(() -> {
+            asRoot("role", "add", "all");
+            asRoot("role", "grant", "all", "readwrite", "--all-keys");
+            asRoot("user", "grant", "mia", "all");
+            return run(mia, "status").contains("secret/alice");
+          });
       for (String key : List.of("a", "m", "z")) {
         TestCluster.within(LIMIT).until(() -> client.put(key, "v"), written -> true);
       }
@@ -306,11 +303,10 @@ class ConsoleFaultsIT {
       cluster.node(coordinator).resume();
     }
 
-    browser.await(
-        () ->
-            assertThat(browser.text("#events"))
-                .contains("Node " + coordinator + " is down", "Node " + coordinator + " is back")
-                .doesNotContain("Unknown"));
+    browser.await(() ->
+        assertThat(browser.text("#events"))
+            .contains("Node " + coordinator + " is down", "Node " + coordinator + " is back")
+            .doesNotContain("Unknown"));
     for (String other : others(coordinator)) {
       assertThat(browser.text("#events")).doesNotContain("Node " + other + " is down");
     }
@@ -433,12 +429,11 @@ class ConsoleFaultsIT {
   private static String token(String user, String role) throws IOException {
     Path file = dir.resolve(user + ".token");
     TestCluster.within(LIMIT)
-        .until(
-            () -> {
-              asRoot("user", "add", user, "--role", role);
-              asRoot("token", "create", user, "--out", file);
-              return !Files.readString(file).isBlank();
-            });
+        .until(() -> {
+          asRoot("user", "add", user, "--role", role);
+          asRoot("token", "create", user, "--out", file);
+          return !Files.readString(file).isBlank();
+        });
     return Files.readString(file).strip();
   }
 }

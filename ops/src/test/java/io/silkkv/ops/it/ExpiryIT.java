@@ -192,14 +192,13 @@ class ExpiryIT {
     assertThat(client.get(last).orElseThrow().timeLeft()).isEmpty();
 
     KvEntry seen =
-        client.transact(
-            tx -> {
-              tx.putKeepingTtl("n", "own");
-              tx.putKeepingTtl(last, last);
-              tx.delete(last);
-              assertThat(tx.get(last)).isEmpty();
-              return tx.get("n").orElseThrow();
-            });
+        client.transact(tx -> {
+          tx.putKeepingTtl("n", "own");
+          tx.putKeepingTtl(last, last);
+          tx.delete(last);
+          assertThat(tx.get(last)).isEmpty();
+          return tx.get("n").orElseThrow();
+        });
 
     assertThat(seen.valueText()).isEqualTo("own");
     assertThat(seen.timeLeft().orElseThrow()).isLessThanOrEqualTo(before);

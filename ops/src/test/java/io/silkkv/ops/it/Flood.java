@@ -73,11 +73,10 @@ final class Flood {
         credentials.clientBuilder().endpoint(arguments[0]).deadline(Duration.ofMinutes(1));
     List<ManagedChannel> channels =
         IntStream.range(0, arguments.length == 1 ? 0 : CLIENTS)
-            .mapToObj(
-                i ->
-                    Grpc.newChannelBuilder(arguments[0], credentials.forChannels())
-                        .directExecutor()
-                        .build())
+            .mapToObj(i ->
+                Grpc.newChannelBuilder(arguments[0], credentials.forChannels())
+                    .directExecutor()
+                    .build())
             .toList();
     List<KvClient> clients = IntStream.range(0, CLIENTS).mapToObj(i -> settings.build()).toList();
     try {

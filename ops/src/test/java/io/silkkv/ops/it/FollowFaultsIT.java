@@ -220,9 +220,8 @@ class FollowFaultsIT {
     Map<String, Long> state = new HashMap<>();
     try (var reader =
         new BackupReader(catalog, RestoreSource.of(catalog, point), KeyRange.ALL, dir)) {
-      reader.read(
-          (key, value, left) ->
-              state.put(new String(key, UTF_8), Long.valueOf(new String(value, UTF_8))));
+      reader.read((key, value, left) ->
+          state.put(new String(key, UTF_8), Long.valueOf(new String(value, UTF_8))));
     }
     return state;
   }

@@ -64,11 +64,10 @@ final class Following implements AutoCloseable {
   public void close() {
     // Users end the process. Here one interrupt may be used up by a call that is merely retried.
     TestCluster.within(TestCluster.START_LIMIT)
-        .until(
-            () -> {
-              thread.interrupt();
-              thread.join(2_000);
-              return !thread.isAlive();
-            });
+        .until(() -> {
+          thread.interrupt();
+          thread.join(2_000);
+          return !thread.isAlive();
+        });
   }
 }

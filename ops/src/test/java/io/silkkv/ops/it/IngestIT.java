@@ -161,10 +161,8 @@ class IngestIT {
             .setChunk(ByteString.copyFrom(new byte[100]))
             .build();
     TestCluster.within(TestCluster.START_LIMIT)
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> node().upload(junk))
-                    .hasMessageContaining("INVALID_ARGUMENT"));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> node().upload(junk)).hasMessageContaining("INVALID_ARGUMENT"));
     assertThat(outcome(commit)).isEqualTo(Outcome.NOT_STAGED);
     assertThat(outcome(commit.addHolderPeerIds("n1"))).isEqualTo(Outcome.NOT_STAGED);
     commit.clearTable().getClearBuilder().setStart(ByteString.EMPTY);

@@ -152,13 +152,9 @@ class IngestKillIT {
         cluster.admin().map().shards().shards().stream().map(Shard::shardId).toList();
     for (long shard : shards) {
       TestCluster.within(LIMIT)
-          .until(
-              () ->
-                  nodes.stream()
-                          .map(id -> cluster.replica(id, shard).getSequence())
-                          .distinct()
-                          .count()
-                      == 1);
+          .until(() ->
+              nodes.stream().map(id -> cluster.replica(id, shard).getSequence()).distinct().count()
+                  == 1);
     }
     for (String id : nodes) {
       TestCluster.within(LIMIT)

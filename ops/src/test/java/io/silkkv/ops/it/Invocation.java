@@ -34,11 +34,10 @@ record Invocation(int exitCode, String out, String err) {
 
   static List<String> words(Object... arguments) {
     return Stream.of(arguments)
-        .map(
-            each ->
-                each instanceof TestCluster cluster
-                    ? "--endpoint=" + String.join(",", cluster.local().spec().endpoints())
-                    : each.toString())
+        .map(each ->
+            each instanceof TestCluster cluster
+                ? "--endpoint=" + String.join(",", cluster.local().spec().endpoints())
+                : each.toString())
         .toList();
   }
 

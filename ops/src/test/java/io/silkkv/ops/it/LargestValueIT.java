@@ -72,12 +72,11 @@ class LargestValueIT {
       KvBatch both = KvBatch.create().put(key('0').getBytes(UTF_8), value).put(key, value);
       assertThat(client.commit(both).applied()).isTrue();
       boolean existed =
-          client.transact(
-              transaction -> {
-                boolean found = transaction.get(key).isPresent();
-                transaction.put(key, value);
-                return found;
-              });
+          client.transact(transaction -> {
+            boolean found = transaction.get(key).isPresent();
+            transaction.put(key, value);
+            return found;
+          });
       assertThat(existed).isTrue();
 
       List<KvChange> changes = new ArrayList<>();

@@ -143,19 +143,18 @@ class LocksIT {
   void aLostLockStopsAStubbornCommandWithItsChildren() throws Exception {
     Path pid = dir.resolve("stubborn");
     var run =
-        CompletableFuture.supplyAsync(
-            () ->
-                silkkv(
-                    "lock",
-                    "lost",
-                    "--ttl",
-                    "3s",
-                    cluster,
-                    "--",
-                    "sh",
-                    "-c",
-                    "trap '' TERM; sleep 600 & echo $! >$0; wait",
-                    pid));
+        CompletableFuture.supplyAsync(() ->
+            silkkv(
+                "lock",
+                "lost",
+                "--ttl",
+                "3s",
+                cluster,
+                "--",
+                "sh",
+                "-c",
+                "trap '' TERM; sleep 600 & echo $! >$0; wait",
+                pid));
     long child = awaitPid(pid);
 
     client.delete("lost");

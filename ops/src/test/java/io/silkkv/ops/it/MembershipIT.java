@@ -118,16 +118,15 @@ class MembershipIT {
   @Order(1)
   void leadershipsSpreadOverTheNodes() {
     within(LIMIT)
-        .untilAsserted(
-            () -> {
-              Map<String, Integer> counts = new TreeMap<>();
-              for (Group group : map().groups()) {
-                if (group.number() != ShardMap.META_SHARD_ID) {
-                  counts.merge(cluster.leader(group.number()), 1, Integer::sum);
-                }
-              }
-              assertThat(counts.values()).as("%s", counts).allMatch(count -> count == 1);
-            });
+        .untilAsserted(() -> {
+          Map<String, Integer> counts = new TreeMap<>();
+          for (Group group : map().groups()) {
+            if (group.number() != ShardMap.META_SHARD_ID) {
+              counts.merge(cluster.leader(group.number()), 1, Integer::sum);
+            }
+          }
+          assertThat(counts.values()).as("%s", counts).allMatch(count -> count == 1);
+        });
   }
 
   @Test
@@ -168,10 +167,9 @@ class MembershipIT {
 
       cluster.admin().changeReplicas(MOVED, to, from);
 
-      awaitMembers(
-          shard ->
-              shard.shardId() != MOVED
-                  || (shard.replicaOn(to) != null && shard.replicaOn(from) == null));
+      awaitMembers(shard ->
+          shard.shardId() != MOVED
+              || (shard.replicaOn(to) != null && shard.replicaOn(from) == null));
       assertThat(map().byId(MOVED).replicas())
           .extracting(ReplicaRef::nodeId)
           .contains(to)
@@ -251,10 +249,8 @@ class MembershipIT {
             .orElseThrow();
     cluster.node(away).kill();
     cluster.admin().changeReplicas(meta, to, away);
-    awaitMembers(
-        shard ->
-            shard.shardId() != meta
-                || (shard.replicaOn(to) != null && shard.replicaOn(away) == null));
+    awaitMembers(shard ->
+        shard.shardId() != meta || (shard.replicaOn(to) != null && shard.replicaOn(away) == null));
 
     cluster.restart(away);
 

@@ -91,15 +91,14 @@ class MonitoringIT {
   /** Waits, and works meanwhile: some statistics come with events. */
   private static void eventually(ThrowingRunnable assertion) {
     TestCluster.within(LIMIT)
-        .untilAsserted(
-            () -> {
-              try {
-                assertion.run();
-              } catch (AssertionError e) {
-                work();
-                throw e;
-              }
-            });
+        .untilAsserted(() -> {
+          try {
+            assertion.run();
+          } catch (AssertionError e) {
+            work();
+            throw e;
+          }
+        });
   }
 
   private static String get(String url) throws IOException, InterruptedException {
@@ -146,15 +145,14 @@ class MonitoringIT {
   @Test
   void reportedBackupsShowInStatusAndMetricsUntilTheyAreSilenced() {
     var reports = new BackupReports(cluster.admin(), System.out::println);
-    eventually(
-        () -> {
-          reports.backup(Instant.ofEpochSecond(60));
-          reports.report(RecordBackupRequest.newBuilder().setPointUnixMillis(120_000).build());
-          assertThat(cluster.metrics(cluster.leader(ShardMap.META_SHARD_ID)))
-              .contains(
-                  "silkkv_backup_last_timestamp_seconds{kind=\"backup\"} 60.0",
-                  "silkkv_backup_last_timestamp_seconds{kind=\"point\"} 120.0");
-        });
+    eventually(() -> {
+      reports.backup(Instant.ofEpochSecond(60));
+      reports.report(RecordBackupRequest.newBuilder().setPointUnixMillis(120_000).build());
+      assertThat(cluster.metrics(cluster.leader(ShardMap.META_SHARD_ID)))
+          .contains(
+              "silkkv_backup_last_timestamp_seconds{kind=\"backup\"} 60.0",
+              "silkkv_backup_last_timestamp_seconds{kind=\"point\"} 120.0");
+    });
     assertThat(status()).contains("last backup", "last restore point");
 
     Invocation.run(Map.of(), "backup", "silence", "--points", cluster).ends(0, "");
@@ -163,10 +161,9 @@ class MonitoringIT {
     eventually(() -> assertThat(status()).contains("NODE").doesNotContain("last backup"));
 
     reports.expectPoints();
-    eventually(
-        () ->
-            assertThat(cluster.metrics(cluster.leader(ShardMap.META_SHARD_ID)))
-                .containsPattern("timestamp_seconds\\{kind=\"point\"} [1-9]"));
+    eventually(() ->
+        assertThat(cluster.metrics(cluster.leader(ShardMap.META_SHARD_ID)))
+            .containsPattern("timestamp_seconds\\{kind=\"point\"} [1-9]"));
     assertThat(status()).doesNotContain("last restore");
   }
 
@@ -212,11 +209,10 @@ class MonitoringIT {
             .start();
     try {
       for (Query query : MonitoringFiles.queries()) {
-        eventually(
-            () ->
-                assertThat(series(prometheus, query.plain()))
-                    .as("series of " + query.where() + ": " + query.promql())
-                    .isGreaterThanOrEqualTo(query.mayBeEmpty() ? 0 : 1));
+        eventually(() ->
+            assertThat(series(prometheus, query.plain()))
+                .as("series of " + query.where() + ": " + query.promql())
+                .isGreaterThanOrEqualTo(query.mayBeEmpty() ? 0 : 1));
       }
       TestCluster.within(LIMIT)
           .untilAsserted(() -> assertThat(healths(prometheus)).containsOnly("ok"));
@@ -284,14 +280,9 @@ class MonitoringIT {
     List<String> names = new ArrayList<>();
     answer(prometheus + "/api/v1/alerts")
         .getAsJsonArray("alerts")
-        .forEach(
-            alert ->
-                names.add(
-                    alert
-                        .getAsJsonObject()
-                        .getAsJsonObject("labels")
-                        .get("alertname")
-                        .getAsString()));
+        .forEach(alert ->
+            names.add(
+                alert.getAsJsonObject().getAsJsonObject("labels").get("alertname").getAsString()));
     return names;
   }
 }

@@ -208,11 +208,8 @@ class PlacementIT {
   /** The meta shard too. */
   private boolean hasThreeReplicas(String without) {
     return admin.map().shards().all().stream()
-        .allMatch(
-            shard ->
-                shard.replicas().size() == 3
-                    && !shard.changing()
-                    && shard.replicaOn(without) == null);
+        .allMatch(shard ->
+            shard.replicas().size() == 3 && !shard.changing() && shard.replicaOn(without) == null);
   }
 
   private static long largest(PlacementReport report) {

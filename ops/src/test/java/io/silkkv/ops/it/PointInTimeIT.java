@@ -363,13 +363,12 @@ class PointInTimeIT {
                 .toArray())) {
       ours.put("14:07", follower.nextPoint());
       TestCluster.within(TestCluster.START_LIMIT)
-          .until(
-              () ->
-                  ArchiveTest.pointsOf(BackupCatalog.at(backups)).stream()
-                          .map(PointName::base)
-                          .distinct()
-                          .count()
-                      > 1);
+          .until(() ->
+              ArchiveTest.pointsOf(BackupCatalog.at(backups)).stream()
+                      .map(PointName::base)
+                      .distinct()
+                      .count()
+                  > 1);
     }
     assertThat(ArchiveTest.pointsOf(BackupCatalog.at(backups)))
         .map(PointName::series)

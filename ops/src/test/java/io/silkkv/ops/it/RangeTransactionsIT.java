@@ -75,20 +75,17 @@ class RangeTransactionsIT {
 
     IntStream.range(0, 8)
         .mapToObj(i -> Character.toString('0' + 10 * i))
-        .map(
-            key ->
-                client
-                    .async()
-                    .transact(
-                        tx ->
-                            tx.countAsync(open)
-                                .thenAccept(
-                                    count -> {
-                                      if (count < 3) {
-                                        tx.put(key, "open");
-                                        tx.increment("z", 1);
-                                      }
-                                    })))
+        .map(key ->
+            client
+                .async()
+                .transact(tx ->
+                    tx.countAsync(open)
+                        .thenAccept(count -> {
+                          if (count < 3) {
+                            tx.put(key, "open");
+                            tx.increment("z", 1);
+                          }
+                        })))
         .toList()
         .forEach(CompletableFuture::join);
 

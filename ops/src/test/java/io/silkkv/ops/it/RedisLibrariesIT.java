@@ -51,11 +51,10 @@ class RedisLibrariesIT {
   }
 
   private static RespServer gateway(TestCluster cluster) throws IOException {
-    return RespServer.builder(
-            () ->
-                KvClient.builder()
-                    .endpoints(cluster.local().spec().endpoints())
-                    .deadline(Duration.ofMinutes(1)))
+    return RespServer.builder(() ->
+            KvClient.builder()
+                .endpoints(cluster.local().spec().endpoints())
+                .deadline(Duration.ofMinutes(1)))
         .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
         .start();
   }

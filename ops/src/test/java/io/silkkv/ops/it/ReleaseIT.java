@@ -51,11 +51,10 @@ class ReleaseIT {
     String advisories = Files.readString(installed.resolve("docs/operate/security.md"));
     assertThat(Pattern.compile("[\\w.-]+\\.jar").matcher(advisories).results())
         .isNotEmpty()
-        .allSatisfy(
-            jar ->
-                assertThat(installed.resolve("lib/" + jar.group()))
-                    .as("named in security.md")
-                    .exists());
+        .allSatisfy(jar ->
+            assertThat(installed.resolve("lib/" + jar.group()))
+                .as("named in security.md")
+                .exists());
     String completes = ". share/completion/silkkv.bash && complete -p silkkv";
     assertThat(Programs.output(installed, "bash", "-c", completes)).contains("-F");
     assertThat(Programs.output(silkkv(List.of(), "help"))).contains("kv", "status");

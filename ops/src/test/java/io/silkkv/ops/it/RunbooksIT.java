@@ -141,10 +141,8 @@ class RunbooksIT {
     try (KvClient client = client(1, 2, 3)) {
       run("", ExitCode.OK, "user", "add", "shop", "--deadline", "60", "--endpoint", address(1, 0));
       TestCluster.within(LIMIT)
-          .until(
-              () ->
-                  new String(Files.readAllBytes(data(5).resolve("ACCESS")), UTF_8)
-                      .contains("shop"));
+          .until(() ->
+              new String(Files.readAllBytes(data(5).resolve("ACCESS")), UTF_8).contains("shop"));
       // So that every write needs n4 or n5, if they have its shard.
       stop(2);
       written = fill(client);
@@ -160,10 +158,9 @@ class RunbooksIT {
       start(node);
     }
     TestCluster.within(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(run("", ExitCode.OK, "user", "list", "--endpoint", address(4, 0)))
-                    .contains("shop"));
+        .untilAsserted(() ->
+            assertThat(run("", ExitCode.OK, "user", "list", "--endpoint", address(4, 0)))
+                .contains("shop"));
     LocalCluster.deleteTree(data(1));
     start(1, JOIN);
     awaitRegrown(4);
@@ -282,12 +279,10 @@ class RunbooksIT {
     awaitReady();
     for (int node : places.keySet()) {
       TestCluster.within(LIMIT)
-          .until(
-              () ->
-                  io.silkkv.v1.ShardMap.parseFrom(
-                              Files.readAllBytes(data(node).resolve("SHARD_MAP")))
-                          .getFeatureLevel()
-                      == FeatureLevel.CURRENT);
+          .until(() ->
+              io.silkkv.v1.ShardMap.parseFrom(Files.readAllBytes(data(node).resolve("SHARD_MAP")))
+                      .getFeatureLevel()
+                  == FeatureLevel.CURRENT);
     }
   }
 

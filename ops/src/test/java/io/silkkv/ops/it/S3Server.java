@@ -89,13 +89,12 @@ final class S3Server implements AutoCloseable {
         ObjectStore store = store("ready")) {
       TestCluster.within(TestCluster.START_LIMIT)
           .failFast(() -> !process.isAlive())
-          .untilAsserted(
-              () -> {
-                if (client.listBuckets().buckets().isEmpty()) {
-                  client.createBucket(create -> create.bucket(BUCKET));
-                }
-                store.put("probe/object", new byte[1 << 16]);
-              });
+          .untilAsserted(() -> {
+            if (client.listBuckets().buckets().isEmpty()) {
+              client.createBucket(create -> create.bucket(BUCKET));
+            }
+            store.put("probe/object", new byte[1 << 16]);
+          });
     }
   }
 

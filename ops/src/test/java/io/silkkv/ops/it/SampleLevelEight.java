@@ -63,14 +63,13 @@ final class SampleLevelEight {
         cluster.local().spec().endpoints().forEach(cluster.admin()::flush);
         KvBatch batch = KvBatch.create();
         changes(step)
-            .forEach(
-                (key, value) -> {
-                  if (value.isEmpty()) {
-                    batch.delete(key);
-                  } else {
-                    batch.put(key, value);
-                  }
-                });
+            .forEach((key, value) -> {
+              if (value.isEmpty()) {
+                batch.delete(key);
+              } else {
+                batch.put(key, value);
+              }
+            });
         cluster.client().write(batch);
       }
       cluster.killAll();

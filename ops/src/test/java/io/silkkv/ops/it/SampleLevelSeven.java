@@ -107,12 +107,11 @@ final class SampleLevelSeven {
   /** After {@link #killWhileASplitIsPrepared} and a start. */
   void assertSplitEndsAndAllIsWhole() throws IOException {
     TestCluster.within(TestCluster.START_LIMIT).until(() -> map().find(CUT).start().equals(CUT));
-    assertWhole(
-        () ->
-            assertThat(cluster.client().stream(ScanOptions.prefix("region/")))
-                .map(entry -> entry.keyText() + ": " + entry.valueText())
-                .containsExactly(
-                    "region/kept: before the split", "region/mirrored: while it was prepared"));
+    assertWhole(() ->
+        assertThat(cluster.client().stream(ScanOptions.prefix("region/")))
+            .map(entry -> entry.keyText() + ": " + entry.valueText())
+            .containsExactly(
+                "region/kept: before the split", "region/mirrored: while it was prepared"));
   }
 
   void assertRestoresInto(TestCluster empty) throws IOException {

@@ -78,21 +78,18 @@ final class SampleLevelSix {
 
   /** The further check runs once for each node, while that leads all shards. */
   void assertWhole(Runnable further) throws IOException {
-    features.assertWhole(
-        () -> {
-          further.run();
-          assertLargeValues(cluster);
-          List<KvEntry> committed =
-              cluster.client().snapshotGet("a/large", "d/count", "z/kept").stream()
-                  .map(entry -> entry.orElseThrow())
-                  .toList();
-          assertThat(committed)
-              .map(KvEntry::valueText)
-              .containsExactly(large("a/large"), "7", "new");
-          assertThat(committed)
-              .map(entry -> entry.timeLeft().isPresent())
-              .containsExactly(true, false, true);
-        });
+    features.assertWhole(() -> {
+      further.run();
+      assertLargeValues(cluster);
+      List<KvEntry> committed =
+          cluster.client().snapshotGet("a/large", "d/count", "z/kept").stream()
+              .map(entry -> entry.orElseThrow())
+              .toList();
+      assertThat(committed).map(KvEntry::valueText).containsExactly(large("a/large"), "7", "new");
+      assertThat(committed)
+          .map(entry -> entry.timeLeft().isPresent())
+          .containsExactly(true, false, true);
+    });
     assertHashAndLimits(cluster);
   }
 

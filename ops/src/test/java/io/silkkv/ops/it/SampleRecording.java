@@ -55,11 +55,10 @@ final class SampleRecording {
             .build()) {
       Files.writeString(moment, Long.toString(Instant.now().getEpochSecond()));
       TestCluster.within(TestCluster.START_LIMIT)
-          .until(
-              () -> {
-                deleteWhileFollowersPause(traced);
-                return !slowCalls().isEmpty();
-              });
+          .until(() -> {
+            deleteWhileFollowersPause(traced);
+            return !slowCalls().isEmpty();
+          });
     }
   }
 
@@ -114,12 +113,11 @@ final class SampleRecording {
   void assertHasSlowCall() throws IOException {
     assertThat(ask("why").get("calls").getAsLong()).isPositive();
     assertThat(slowCalls())
-        .anySatisfy(
-            call -> {
-              assertThat(call.get("key").getAsString()).contains(SLOW_KEY);
-              assertThat(call.get("millis").getAsDouble()).isGreaterThanOrEqualTo(100);
-              assertThat(call.getAsJsonObject("stageMillis").keySet()).isNotEmpty();
-            });
+        .anySatisfy(call -> {
+          assertThat(call.get("key").getAsString()).contains(SLOW_KEY);
+          assertThat(call.get("millis").getAsDouble()).isGreaterThanOrEqualTo(100);
+          assertThat(call.getAsJsonObject("stageMillis").keySet()).isNotEmpty();
+        });
   }
 
   private List<JsonObject> slowCalls() throws IOException {

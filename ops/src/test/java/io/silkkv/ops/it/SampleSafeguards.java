@@ -109,9 +109,8 @@ final class SampleSafeguards {
     try (TestCluster cluster = start("placement.max-shards=99")) {
       Map<String, String> root = cluster.credentials().fileVariables();
       TestCluster.within(TestCluster.START_LIMIT)
-          .until(
-              () ->
-                  Invocation.run(root, "placement", "explain", cluster).out().contains("stays 77"));
+          .until(() ->
+              Invocation.run(root, "placement", "explain", cluster).out().contains("stays 77"));
       assertThat(cluster.admin().map().shards().featureLevel()).isGreaterThanOrEqualTo(9);
       assertKnowsItsDestination(cluster);
 

@@ -77,13 +77,12 @@ class SecretsIT {
         TestCluster.inThisJvm(
             dir.resolve("cluster"), request, "io.probe-millis=0", "requests.slow-millis=1")) {
       TestCluster.within(TestCluster.START_LIMIT)
-          .until(
-              () -> {
-                for (int i = 0; i < 20; i++) {
-                  var unused = cluster.client().put(KEY, SECRET.repeat(10_000));
-                }
-                return silkkv("slow", cluster).out().contains(KEY);
-              });
+          .until(() -> {
+            for (int i = 0; i < 20; i++) {
+              var unused = cluster.client().put(KEY, SECRET.repeat(10_000));
+            }
+            return silkkv("slow", cluster).out().contains(KEY);
+          });
       silkkv("shard", "split", TestCluster.DATA_SHARD, KEY, cluster).ends(0, "");
       assertThat(runUndeclared(cluster)).contains(SECRET);
       silkkv("why", "--bundle", bundle, cluster).ends(0, "wrote");

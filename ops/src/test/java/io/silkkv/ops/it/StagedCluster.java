@@ -81,10 +81,9 @@ final class StagedCluster implements ClusterConsole.Sources {
       ShardMap.initial(
           new UUID(0x6f1c2a4e00004000L, 1),
           IntStream.range(0, NODES.size())
-              .mapToObj(
-                  i ->
-                      new NodeInfo(
-                          NODES.get(i), "127.0.0.1:1" + i, "127.0.0.1:2" + i, "127.0.0.1:3" + i))
+              .mapToObj(i ->
+                  new NodeInfo(
+                      NODES.get(i), "127.0.0.1:1" + i, "127.0.0.1:2" + i, "127.0.0.1:3" + i))
               .toList(),
           Stream.concat(
                   Stream.of(MARKUP),
@@ -109,13 +108,8 @@ final class StagedCluster implements ClusterConsole.Sources {
       long taken = InstantSource.system().millis() - Duration.ofMinutes(330).toMillis();
       status.getBackupsBuilder().setVersion(1).setBackupUnixMillis(taken);
       map.groups()
-          .forEach(
-              group ->
-                  status
-                      .addGroupsBuilder()
-                      .setNumber(group.number())
-                      .setRole("LEADER")
-                      .setWhole(true));
+          .forEach(group ->
+              status.addGroupsBuilder().setNumber(group.number()).setRole("LEADER").setWhole(true));
     }
     return answer(nodeId, status.build());
   }

@@ -136,53 +136,48 @@ class TakingBackupsIT {
   @Test
   void writesGoOnWhenTheCallerIsGone() {
     TestCluster.within(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              String cut = UUID.randomUUID().toString();
-              var leader = service(cluster.leader(SHARD));
-              leader.hold(hold(cut, 100));
-              put("a-held", "value");
-              assertThat(leader.release(release(cut)).getExpired()).isTrue();
-            });
+        .untilAsserted(() -> {
+          String cut = UUID.randomUUID().toString();
+          var leader = service(cluster.leader(SHARD));
+          leader.hold(hold(cut, 100));
+          put("a-held", "value");
+          assertThat(leader.release(release(cut)).getExpired()).isTrue();
+        });
   }
 
   @Test
   void anImageHasTheVotesOfATransactionThatIsUndecided() {
     TestCluster.within(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              String cut = UUID.randomUUID().toString();
-              var held = service(cluster.leader(SHARD));
-              held.hold(hold(cut, 4_000));
-              // The other shard votes. Nobody can decide while this one's log is held.
-              var commit =
-                  cluster
-                      .client()
-                      .async()
-                      .commit(KvBatch.create().put("z-voted", "yes").put("a-voted", "yes"));
-              try {
-                TestCluster.within(Duration.ofSeconds(3))
-                    .untilAsserted(
-                        () ->
-                            assertThat(votes(SHARD + 1).getVotesList())
-                                .anySatisfy(
-                                    vote -> {
-                                      assertThat(vote.getPartCount()).isEqualTo(2);
-                                      assertThat(vote.getParts()).isEqualTo(0b10);
-                                      assertThat(vote.getWritesList())
-                                          .extracting(
-                                              write ->
-                                                  write.getKey().toStringUtf8()
-                                                      + "="
-                                                      + write.getValue().toStringUtf8())
-                                          .containsExactly("z-voted=yes");
-                                    }));
-              } finally {
-                held.drop(DropCutRequest.newBuilder().setCutId(cut).build());
-                assertThat(commit.join().applied()).isTrue();
-                written.putAll(Map.of("a-voted", "yes", "z-voted", "yes"));
-              }
-            });
+        .untilAsserted(() -> {
+          String cut = UUID.randomUUID().toString();
+          var held = service(cluster.leader(SHARD));
+          held.hold(hold(cut, 4_000));
+          // The other shard votes. Nobody can decide while this one's log is held.
+          var commit =
+              cluster
+                  .client()
+                  .async()
+                  .commit(KvBatch.create().put("z-voted", "yes").put("a-voted", "yes"));
+          try {
+            TestCluster.within(Duration.ofSeconds(3))
+                .untilAsserted(() ->
+                    assertThat(votes(SHARD + 1).getVotesList())
+                        .anySatisfy(vote -> {
+                          assertThat(vote.getPartCount()).isEqualTo(2);
+                          assertThat(vote.getParts()).isEqualTo(0b10);
+                          assertThat(vote.getWritesList())
+                              .extracting(write ->
+                                  write.getKey().toStringUtf8()
+                                      + "="
+                                      + write.getValue().toStringUtf8())
+                              .containsExactly("z-voted=yes");
+                        }));
+          } finally {
+            held.drop(DropCutRequest.newBuilder().setCutId(cut).build());
+            assertThat(commit.join().applied()).isTrue();
+            written.putAll(Map.of("a-voted", "yes", "z-voted", "yes"));
+          }
+        });
   }
 
   private ImageVotes votes(long shardId) throws IOException {

@@ -267,14 +267,13 @@ final class TestCluster implements AutoCloseable {
   /** Moves leadership and waits until the new leader answers. */
   void lead(String id, long shard) {
     within(Duration.ofSeconds(30))
-        .until(
-            () -> {
-              String leader = leader(shard);
-              if (!leader.equals(id)) {
-                admin.transferLeadership(cluster.spec().address(leader), shard, id);
-              }
-              return leader(shard).equals(id);
-            });
+        .until(() -> {
+          String leader = leader(shard);
+          if (!leader.equals(id)) {
+            admin.transferLeadership(cluster.spec().address(leader), shard, id);
+          }
+          return leader(shard).equals(id);
+        });
   }
 
   RecordDigest digest() {

@@ -173,10 +173,8 @@ class TlsIT {
     String endpoints =
         "127.0.0.1:" + port + ",127.0.0.1:" + (port + 3) + ",127.0.0.1:" + (port + 4);
     TestCluster.within(Duration.ofSeconds(30))
-        .untilAsserted(
-            () ->
-                isRefused(
-                    Map.of(), "kv get a --deadline 0.5 --endpoint " + endpoints, "requires TLS"));
+        .untilAsserted(() ->
+            isRefused(Map.of(), "kv get a --deadline 0.5 --endpoint " + endpoints, "requires TLS"));
   }
 
   @Test
@@ -225,11 +223,10 @@ class TlsIT {
     shell("curl -sS --http2 " + files("node.n1") + " https://127.0.0.1:7401");
     shell("! curl -sS --http2 " + files(holder) + " https://127.0.0.1:7401");
     TestCluster.within(Duration.ofSeconds(30))
-        .untilAsserted(
-            () ->
-                assertThat(dir.resolve("n1/log/node.log"))
-                    .content()
-                    .containsPattern("Refused raft .*" + reason));
+        .untilAsserted(() ->
+            assertThat(dir.resolve("n1/log/node.log"))
+                .content()
+                .containsPattern("Refused raft .*" + reason));
   }
 
   private static String files(String holder) {

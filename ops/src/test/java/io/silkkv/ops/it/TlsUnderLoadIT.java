@@ -82,10 +82,9 @@ class TlsUnderLoadIT {
 
       certs.retireCa();
       TestCluster.within(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> connect(cluster, oldRoot))
-                      .hasMessageContaining("unknown CA"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> connect(cluster, oldRoot))
+                  .hasMessageContaining("unknown CA"));
 
       // Only new connections show that the other nodes and the client use their new files.
       restart(cluster, "n1", List.of());
@@ -180,11 +179,10 @@ class TlsUnderLoadIT {
     awaitCalls(load);
     Map<String, String> acknowledged = load.stop();
     assertThat(load.failures()).isEmpty();
-    acknowledged.forEach(
-        (key, value) ->
-            assertThat(reader.get(key.getBytes(StandardCharsets.UTF_8)).orElseThrow().value())
-                .asString(StandardCharsets.UTF_8)
-                .isEqualTo(value));
+    acknowledged.forEach((key, value) ->
+        assertThat(reader.get(key.getBytes(StandardCharsets.UTF_8)).orElseThrow().value())
+            .asString(StandardCharsets.UTF_8)
+            .isEqualTo(value));
   }
 
   private static void awaitMetric(
@@ -197,14 +195,13 @@ class TlsUnderLoadIT {
                 URI.create(scheme + "://" + cluster.local().spec().httpAddress(id) + "/metrics"))
             .build();
     TestCluster.within(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        http.send(request, HttpResponse.BodyHandlers.ofString())
-                            .body()
-                            .lines()
-                            .filter(line -> line.startsWith(name)))
-                    .containsExactly(name + " " + (double) value));
+        .untilAsserted(() ->
+            assertThat(
+                    http.send(request, HttpResponse.BodyHandlers.ofString())
+                        .body()
+                        .lines()
+                        .filter(line -> line.startsWith(name)))
+                .containsExactly(name + " " + (double) value));
   }
 
   private static void awaitCertificatesOnAllPorts(TestCluster cluster) {

@@ -60,11 +60,10 @@ final class TransactionLoad {
       client.commit(oneUnit().ifHeld(lock).touch("z/copy", TTL));
       other.join();
       moved += 2;
-      client.transact(
-          tx -> {
-            tx.put("z/copy", tx.get("d/to").orElseThrow().valueText());
-            return true;
-          });
+      client.transact(tx -> {
+        tx.put("z/copy", tx.get("d/to").orElseThrow().valueText());
+        return true;
+      });
       List<Long> found =
           client.snapshotGet("a/from", "d/to", "z/copy").stream()
               .map(entry -> Long.parseLong(entry.orElseThrow().valueText()))

@@ -45,34 +45,28 @@ class TransfersIT {
       KvClient client = cluster.client();
       List<Consumer<Random>> loads =
           List.of(
-              transfer(
-                  (from, to) ->
-                      client.commit(KvBatch.create().increment(from, -1).increment(to, 1))),
-              transfer(
-                  (from, to) ->
-                      client.transact(tx -> move(tx, from, tx.get(from), to, tx.get(to)))),
-              transfer(
-                  (from, to) ->
-                      client
-                          .async()
-                          .transact(
-                              tx ->
-                                  tx.getAsync(from)
-                                      .thenCombine(
-                                          tx.getAsync(to), (a, b) -> move(tx, from, a, to, b)))
-                          .join()),
+              transfer((from, to) ->
+                  client.commit(KvBatch.create().increment(from, -1).increment(to, 1))),
+              transfer((from, to) ->
+                  client.transact(tx -> move(tx, from, tx.get(from), to, tx.get(to)))),
+              transfer((from, to) ->
+                  client
+                      .async()
+                      .transact(tx ->
+                          tx.getAsync(from)
+                              .thenCombine(tx.getAsync(to), (a, b) -> move(tx, from, a, to, b)))
+                      .join()),
               random -> assertThat(sum(client.snapshotGet(KEYS))).isZero(),
               random -> assertThat(sum(client.transact(tx -> tx.batchGet(KEYS)))).isZero());
       List<Future<?>> running = new ArrayList<>();
       for (Consumer<Random> load : loads) {
         Random random = new Random(running.size());
         running.add(
-            threads.submit(
-                () -> {
-                  while (!stop.get()) {
-                    load.accept(random);
-                  }
-                }));
+            threads.submit(() -> {
+              while (!stop.get()) {
+                load.accept(random);
+              }
+            }));
       }
 
       after(silkkv("shard", "split", shard(cluster, "0"), "5", cluster));

@@ -144,12 +144,11 @@ class UpIT {
     long pid = Long.parseLong(Files.readString(dir.resolve("data/" + id + "/node.pid")).strip());
     assertThat(ProcessHandle.of(pid).orElseThrow().destroyForcibly()).isTrue();
     TestCluster.within(Duration.ofSeconds(20))
-        .untilAsserted(
-            () ->
-                assertThat(err)
-                    .content()
-                    .contains("node " + id + " was killed by signal 9; 2 of 3 nodes run")
-                    .contains("node --config"));
+        .untilAsserted(() ->
+            assertThat(err)
+                .content()
+                .contains("node " + id + " was killed by signal 9; 2 of 3 nodes run")
+                .contains("node --config"));
   }
 
   private void assertAStartByHandIsInThePidFile(String id) throws Exception {

@@ -135,10 +135,9 @@ class UpgradeIT {
       install(old);
       cluster.node("n3").start(List.of());
       TestCluster.within(SETTLE_LIMIT)
-          .until(
-              () ->
-                  cluster.logged("n1", "runs release 0.4.0")
-                      && cluster.logged("n2", "runs release 0.4.0"));
+          .until(() ->
+              cluster.logged("n1", "runs release 0.4.0")
+                  && cluster.logged("n2", "runs release 0.4.0"));
       Invocation.silkkv("status", cluster).ends(3, "node n3 runs a release before 0.5.0");
 
       install(current);

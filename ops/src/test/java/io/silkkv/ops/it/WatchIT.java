@@ -91,11 +91,10 @@ class WatchIT {
       written.add(client.put("large", "x".repeat(100_000)));
     }
     CompletableFuture<Void> end =
-        watch.listen(
-            event -> {
-              assertThat(client.get("large")).isPresent();
-              event.changes().forEach(change -> seen.add(change.version()));
-            });
+        watch.listen(event -> {
+          assertThat(client.get("large")).isPresent();
+          event.changes().forEach(change -> seen.add(change.version()));
+        });
     TestCluster.within(TIMEOUT).until(() -> seen.size() >= written.size() || end.isDone());
     watch.close();
     end.join();
@@ -169,12 +168,11 @@ class WatchIT {
 
   private static boolean isSuffix(Map<String, List<Long>> seen, Map<String, List<Long>> written) {
     return seen.entrySet().stream()
-        .allMatch(
-            each -> {
-              List<Long> all = written.get(each.getKey());
-              return Collections.lastIndexOfSubList(all, each.getValue())
-                  == all.size() - each.getValue().size();
-            });
+        .allMatch(each -> {
+          List<Long> all = written.get(each.getKey());
+          return Collections.lastIndexOfSubList(all, each.getValue())
+              == all.size() - each.getValue().size();
+        });
   }
 
   private static void note(WatchEvent event, Map<String, List<Long>> seen) {

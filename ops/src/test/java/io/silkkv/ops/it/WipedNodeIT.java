@@ -45,16 +45,13 @@ class WipedNodeIT {
     String peer = cluster.status(node).getPeerId();
     assertThat(peer).isNotEqualTo(node);
     TestCluster.within(TestCluster.START_LIMIT)
-        .until(
-            () ->
-                cluster.admin().map().shards().groups().stream()
-                    .allMatch(
-                        group ->
-                            group.replicaOf(node) == null
-                                && group.replicas().size() == 3
-                                && group.replicas().stream()
-                                    .noneMatch(
-                                        replica -> replica.role() == ReplicaRef.Role.LEARNER)));
+        .until(() ->
+            cluster.admin().map().shards().groups().stream()
+                .allMatch(group ->
+                    group.replicaOf(node) == null
+                        && group.replicas().size() == 3
+                        && group.replicas().stream()
+                            .noneMatch(replica -> replica.role() == ReplicaRef.Role.LEARNER)));
     cluster.lead(node, DATA_SHARD);
     assertThat(cluster.client().get("key").orElseThrow().valueText()).isEqualTo("acknowledged");
   }

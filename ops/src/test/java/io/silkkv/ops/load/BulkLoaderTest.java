@@ -111,12 +111,11 @@ class BulkLoaderTest {
     try {
       var run = thread.submit(loader::run);
       Awaitility.await()
-          .until(
-              () -> {
-                synchronized (puts) {
-                  return puts.size() == 3;
-                }
-              });
+          .until(() -> {
+            synchronized (puts) {
+              return puts.size() == 3;
+            }
+          });
       puts.get(1).complete(null);
       assertThat(loader.acknowledged().lines()).isZero();
       puts.get(0).complete(null);

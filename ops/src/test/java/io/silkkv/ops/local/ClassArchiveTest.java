@@ -58,13 +58,10 @@ class ClassArchiveTest {
     archive.learnFrom(list("get", "A id: 0"));
 
     assertThat(archive.file()).hasContent("classes");
-    
+
     assertThat(dir.toFile().list((parent, name) -> name.startsWith("client")))
         .containsExactlyInAnyOrder(
-            "client-25-new.archive",
-            
-            "client-25-new.archive.lists",
-            "client-26-old.archive");
+            "client-25-new.archive", "client-25-new.archive.lists", "client-26-old.archive");
   }
 
   @Test

@@ -168,15 +168,14 @@ class GatewayIT {
           "mset k zero \377 last\r\nselect 1\r\nset k one ex 6000\r\nselect 2\r\nset k two\r\nflushdb\r\n");
       assertThat(wire.read(6)).containsOnly("+OK");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(wire.call("info"))
-                      .asString()
-                      .contains(
-                          "db0:keys=2,expires=0,avg_ttl=0",
-                          "db1:keys=1,expires=1,",
-                          "total_connections_received:1")
-                      .doesNotContain("db2"));
+          .untilAsserted(() ->
+              assertThat(wire.call("info"))
+                  .asString()
+                  .contains(
+                      "db0:keys=2,expires=0,avg_ttl=0",
+                      "db1:keys=1,expires=1,",
+                      "total_connections_received:1")
+                  .doesNotContain("db2"));
 
       assertThat(wire.call("select", "16")).isEqualTo("-ERR DB index is out of range");
       wire.send("get k\r\nflushdb\r\nflushall\r\nscan 0\r\nwatch k\r\n");
@@ -251,13 +250,11 @@ class GatewayIT {
 
       var done = new AtomicBoolean();
       var writer =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; !done.get(); i++) {
-                  client.commit(
-                      KvBatch.create().put("bulk/k0", "v" + i).put("bulk/k9998", "v" + i));
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; !done.get(); i++) {
+              client.commit(KvBatch.create().put("bulk/k0", "v" + i).put("bulk/k9998", "v" + i));
+            }
+          });
       Object values;
       try {
         do {

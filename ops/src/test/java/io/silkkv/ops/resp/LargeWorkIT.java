@@ -80,14 +80,13 @@ class LargeWorkIT {
 
   private KvClientBuilder observedClient() {
     return node.client()
-        .listener(
-            operation -> {
-              loopThread = Thread.currentThread().threadId();
-              calls.add(operation);
-              int count = operation.equals("batch-get") ? 1 : 0;
-              mostBatchGets.accumulateAndGet(batchGets.addAndGet(count), Math::max);
-              return (retries, failure) -> batchGets.addAndGet(-count);
-            });
+        .listener(operation -> {
+          loopThread = Thread.currentThread().threadId();
+          calls.add(operation);
+          int count = operation.equals("batch-get") ? 1 : 0;
+          mostBatchGets.accumulateAndGet(batchGets.addAndGet(count), Math::max);
+          return (retries, failure) -> batchGets.addAndGet(-count);
+        });
   }
 
   private static String[] command(String start, int count, IntFunction<String> words) {

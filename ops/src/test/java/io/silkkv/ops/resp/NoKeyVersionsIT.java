@@ -47,14 +47,13 @@ class NoKeyVersionsIT {
     client.commit(KvBatch.create().put("ada", "50").put("zoe", "50"));
 
     List<String> balances =
-        client.transact(
-            tx -> {
-              String ada = tx.get("ada").orElseThrow().valueText();
-              if (runs.incrementAndGet() == 1) {
-                client.commit(KvBatch.create().increment("ada", -30).increment("zoe", 30));
-              }
-              return List.of(ada, tx.get("zoe").orElseThrow().valueText());
-            });
+        client.transact(tx -> {
+          String ada = tx.get("ada").orElseThrow().valueText();
+          if (runs.incrementAndGet() == 1) {
+            client.commit(KvBatch.create().increment("ada", -30).increment("zoe", 30));
+          }
+          return List.of(ada, tx.get("zoe").orElseThrow().valueText());
+        });
 
     assertThat(balances).containsExactly("20", "80");
   }
@@ -64,14 +63,13 @@ class NoKeyVersionsIT {
     client.put("code", "1", Duration.ofHours(1));
     try (KvLock lock = client.lock("guard")) {
       Duration left =
-          client.transact(
-              tx -> {
-                tx.ifHeld(lock);
-                Duration seen = tx.get("code").orElseThrow().timeLeft().orElseThrow();
-                runs.incrementAndGet();
-                client.touch("code", Duration.ofDays(1));
-                return seen;
-              });
+          client.transact(tx -> {
+            tx.ifHeld(lock);
+            Duration seen = tx.get("code").orElseThrow().timeLeft().orElseThrow();
+            runs.incrementAndGet();
+            client.touch("code", Duration.ofDays(1));
+            return seen;
+          });
 
       assertThat(left).isGreaterThan(Duration.ofHours(1));
       assertThat(runs).hasValue(2);
@@ -82,13 +80,11 @@ class NoKeyVersionsIT {
   void aTransactionThatReadsAndWritesIsRefused() {
     client.put("source", "1");
     for (String copy : List.of("same shard", "another shard")) {
-      assertThatThrownBy(
-              () ->
-                  client.transact(
-                      tx -> {
-                        tx.put(copy, tx.get("source").orElseThrow().valueText());
-                        return true;
-                      }))
+      assertThatThrownBy(() ->
+              client.transact(tx -> {
+                tx.put(copy, tx.get("source").orElseThrow().valueText());
+                return true;
+              }))
           .isInstanceOf(KvException.InvalidRequest.class)
           .hasMessageContaining("versions");
       assertThat(client.get(copy)).isEmpty();

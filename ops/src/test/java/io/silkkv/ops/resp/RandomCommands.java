@@ -14,22 +14,24 @@ final class RandomCommands {
   private static final List<String> ANYWHERE =
       forms(
           """
-      get K, get K, strlen K, getrange K I I, mget K K? K?, set K V, set K N, set K D, set K V O O? O?,
-      set K V ex S O?, set K V O? px M, set K V exat A, set K V pxat P O?, set K V ex S px M, setnx K V,
-      setex K S V, psetex K M V, getset K V, getdel K, getex K O?, getex K ex S, getex K pxat P,
-      mset K V, mset K N K V, msetnx K V K N, append K V, setrange K I V, incr K, decr K, incrby K N,
-      decrby K N, incrbyfloat K D, del K, del K K? K?, unlink K K?, exists K K? K?, type K, rename K K,
-      renamenx K K, persist K, expire K S C? C?, pexpire K M C?, expireat K A C?, pexpireat K P C?,
-      hset K F V, hset K F N F D, hmset K F V F N, hsetnx K F V, hget K F, hmget K F F?, hgetall K,
-      hdel K F F?, hexists K F, hlen K, hkeys K, hvals K, hstrlen K F, hincrby K F N, hincrbyfloat K F D,
-      hscan K 0, hscan K 0 match G, hscan K x, hscan K 0 count I, ping V?, echo V, select B,
-      unwatch, client getname, nosuch V? V?""");
+          get K, get K, strlen K, getrange K I I, mget K K? K?, set K V, set K N, set K D, set K V O O? O?,
+          set K V ex S O?, set K V O? px M, set K V exat A, set K V pxat P O?, set K V ex S px M, setnx K V,
+          setex K S V, psetex K M V, getset K V, getdel K, getex K O?, getex K ex S, getex K pxat P,
+          mset K V, mset K N K V, msetnx K V K N, append K V, setrange K I V, incr K, decr K, incrby K N,
+          decrby K N, incrbyfloat K D, del K, del K K? K?, unlink K K?, exists K K? K?, type K, rename K K,
+          renamenx K K, persist K, expire K S C? C?, pexpire K M C?, expireat K A C?, pexpireat K P C?,
+          hset K F V, hset K F N F D, hmset K F V F N, hsetnx K F V, hget K F, hmget K F F?, hgetall K,
+          hdel K F F?, hexists K F, hlen K, hkeys K, hvals K, hstrlen K F, hincrby K F N, hincrbyfloat K F D,
+          hscan K 0, hscan K 0 match G, hscan K x, hscan K 0 count I, ping V?, echo V, select B,
+          unwatch, client getname, nosuch V? V?\
+          """);
 
   private static final List<String> OUTSIDE =
       forms(
           """
-      ttl K, pttl K, expiretime K, pexpiretime K, watch K K?, multi, multi, exec, discard, keys W,
-      client setname F""");
+          ttl K, pttl K, expiretime K, pexpiretime K, watch K K?, multi, multi, exec, discard, keys W,
+          client setname F\
+          """);
 
   private static final List<String> INSIDE =
       forms("exec, exec, exec, exec, exec, exec, discard, multi, watch K");

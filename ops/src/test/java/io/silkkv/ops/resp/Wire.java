@@ -42,9 +42,8 @@ final class Wire implements AutoCloseable {
     var text = new StringBuilder();
     for (List<String> words : commands) {
       text.append('*').append(words.size()).append("\r\n");
-      words.forEach(
-          word ->
-              text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n"));
+      words.forEach(word ->
+          text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n"));
     }
     send(text.toString());
   }

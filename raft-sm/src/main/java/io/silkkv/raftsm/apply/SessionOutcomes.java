@@ -122,16 +122,15 @@ final class SessionOutcomes {
     other
         .results
         .tailMap(floor)
-        .forEach(
-            (sequence, result) -> {
-              CommandResult known = results.get(sequence);
-              if (known == null || settles(result, known)) {
-                put(sequence, result);
-              } else if (!known.equals(result) && !settles(known, result)) {
-                // One number for two writes: a retry must not get the outcome of the other.
-                forgetBelow(sequence + 1);
-              }
-            });
+        .forEach((sequence, result) -> {
+          CommandResult known = results.get(sequence);
+          if (known == null || settles(result, known)) {
+            put(sequence, result);
+          } else if (!known.equals(result) && !settles(known, result)) {
+            // One number for two writes: a retry must not get the outcome of the other.
+            forgetBelow(sequence + 1);
+          }
+        });
   }
 
   void forgetBelow(long sequence) {

@@ -151,12 +151,11 @@ public final class SessionTable {
       long shift = table.logMillis - part.logMillis;
       table.settled.addAll(part.settled, shift);
       table.unsettled.addAll(part.unsettled, shift);
-      part.sessions.forEach(
-          (clientId, session) -> {
-            if (!left.isClosed(clientId) && !right.isClosed(clientId)) {
-              table.absorb(clientId, session, shift);
-            }
-          });
+      part.sessions.forEach((clientId, session) -> {
+        if (!left.isClosed(clientId) && !right.isClosed(clientId)) {
+          table.absorb(clientId, session, shift);
+        }
+      });
     }
     table.settled.removeAll(table.unsettled);
     table.restoreOrderAndBounds();

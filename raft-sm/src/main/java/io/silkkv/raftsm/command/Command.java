@@ -126,10 +126,9 @@ public record Command(
   public boolean deletesRanges() {
     return mutations.mutations().stream().anyMatch(WriteBatch.DeleteRange.class::isInstance)
         || updates.stream()
-            .anyMatch(
-                update ->
-                    update instanceof Update.Plain plain
-                        && plain.mutation() instanceof WriteBatch.DeleteRange);
+            .anyMatch(update ->
+                update instanceof Update.Plain plain
+                    && plain.mutation() instanceof WriteBatch.DeleteRange);
   }
 
   /** Whether only nodes of feature level 9 can apply it. */
@@ -189,11 +188,10 @@ public record Command(
   public Command withVersionZeroAsAbsent() {
     List<Condition> meant =
         conditions.stream()
-            .map(
-                condition ->
-                    condition instanceof Condition.VersionEquals equal && equal.version() == 0
-                        ? new Condition.Absent(condition.key())
-                        : condition)
+            .map(condition ->
+                condition instanceof Condition.VersionEquals equal && equal.version() == 0
+                    ? new Condition.Absent(condition.key())
+                    : condition)
             .toList();
     return when(meant);
   }

@@ -104,11 +104,10 @@ public final class LeaderCheck {
         answered(peerId, asked, answer.join());
       } else {
         var unused =
-            answer.thenAccept(
-                affirmed -> {
-                  answered(peerId, asked, affirmed);
-                  ask();
-                });
+            answer.thenAccept(affirmed -> {
+              answered(peerId, asked, affirmed);
+              ask();
+            });
       }
     }
   }

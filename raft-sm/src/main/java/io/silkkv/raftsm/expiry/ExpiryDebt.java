@@ -52,14 +52,13 @@ public final class ExpiryDebt {
   private static long newExpiringKeys(Command command) {
     Set<Slice> existing =
         command.conditions().stream()
-            .filter(
-                each ->
-                    each.match(
-                        absent -> false,
-                        present -> true,
-                        version -> true,
-                        value -> true,
-                        range -> false))
+            .filter(each ->
+                each.match(
+                    absent -> false,
+                    present -> true,
+                    version -> true,
+                    value -> true,
+                    range -> false))
             .map(Condition::key)
             .collect(Collectors.toSet());
     return command.updates().stream()

@@ -192,14 +192,13 @@ public final class Timekeeper {
   }
 
   private void logPresent() {
-    propose(
-        () -> {
-          TimeStamp stamp = stamp();
-          if (!isInDoubt()) {
-            return stamp;
-          }
-          return countDowntime() ? stamp() : null;
-        });
+    propose(() -> {
+      TimeStamp stamp = stamp();
+      if (!isInDoubt()) {
+        return stamp;
+      }
+      return countDowntime() ? stamp() : null;
+    });
   }
 
   /** False while it waits for the voters' clocks. */

@@ -44,12 +44,11 @@ record VoterClocks(WallClocks clocks, Set<String> voters, WallOrigins logged) {
     long lost = Math.abs(moved) <= 2 * RunningClock.DOUBT_MILLIS ? moved : 0;
     logged
         .byPeer()
-        .forEach(
-            (peer, origin) -> {
-              if (voters.contains(peer)) {
-                origins.putIfAbsent(peer, origin + lost);
-              }
-            });
+        .forEach((peer, origin) -> {
+          if (voters.contains(peer)) {
+            origins.putIfAbsent(peer, origin + lost);
+          }
+        });
     if (isMajority(origins.size())) {
       // A guess ends no TTL early: every majority has a voter that was measured.
       voters.forEach(voter -> origins.putIfAbsent(voter, own));

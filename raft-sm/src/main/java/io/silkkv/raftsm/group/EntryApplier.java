@@ -112,25 +112,21 @@ final class EntryApplier {
       parts.computeIfAbsent(each.shardId(), id -> new ArrayList<>()).add(each.command());
     }
     Map<Long, Iterator<CommandResult>> outcomes = new HashMap<>();
-    parts.forEach(
-        (shardId, commands) -> {
-          ShardSetEntry listed = shardSet.served(shardId);
-          List<CommandResult> outcome;
-          if (listed == null) {
-            outcome = Collections.nCopies(commands.size(), MOVED);
-          } else {
-            outcome =
-                offer(
-                    listed,
-                    new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), commands),
-                    at);
-            boolean all = parts.size() == 1 || loggedBytes == 0;
-            stores.get(shardId).loggedBytes().addAndGet(all ? loggedBytes : bytes(commands));
-          }
-          if (outcome != null) {
-            outcomes.put(shardId, outcome.iterator());
-          }
-        });
+    parts.forEach((shardId, commands) -> {
+      ShardSetEntry listed = shardSet.served(shardId);
+      List<CommandResult> outcome;
+      if (listed == null) {
+        outcome = Collections.nCopies(commands.size(), MOVED);
+      } else {
+        outcome =
+            offer(listed, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), commands), at);
+        boolean all = parts.size() == 1 || loggedBytes == 0;
+        stores.get(shardId).loggedBytes().addAndGet(all ? loggedBytes : bytes(commands));
+      }
+      if (outcome != null) {
+        outcomes.put(shardId, outcome.iterator());
+      }
+    });
     List<@Nullable CommandResult> results = new ArrayList<>(entry.commands().size());
     for (RoutedCommand each : entry.commands()) {
       Iterator<CommandResult> outcome = outcomes.get(each.shardId());

@@ -23,14 +23,13 @@ final class FollowerRates {
     Map<Long, Long> slowest = new HashMap<>();
     followers.forEach(rates -> rates.forEach((id, rate) -> slowest.merge(id, rate, Math::min)));
     Map<Long, Long> allowed = new HashMap<>();
-    slowest.forEach(
-        (shardId, lowest) ->
-            Stream.concat(Stream.of(leader), followers.stream())
-                .flatMap(rates -> Stream.ofNullable(rates.get(shardId)))
-                .sorted()
-                .skip((voters - 1) / 2)
-                .findFirst()
-                .ifPresent(ofMajority -> allowed.put(shardId, Math.max(lowest, ofMajority / 2))));
+    slowest.forEach((shardId, lowest) ->
+        Stream.concat(Stream.of(leader), followers.stream())
+            .flatMap(rates -> Stream.ofNullable(rates.get(shardId)))
+            .sorted()
+            .skip((voters - 1) / 2)
+            .findFirst()
+            .ifPresent(ofMajority -> allowed.put(shardId, Math.max(lowest, ofMajority / 2))));
     return allowed;
   }
 }

@@ -352,13 +352,12 @@ public final class GroupState implements AutoCloseable {
     if (snapshots.isFlushed(shardSet)
         || snapshots.next(shardSet.index()) != null
         || !snapshots.overdue().isEmpty()) {
-      snapshotting.begin(
-          () -> {
-            snapshots.flushOverdue();
-            if (mayAdvance.getAsBoolean()) {
-              snapshot();
-            }
-          });
+      snapshotting.begin(() -> {
+        snapshots.flushOverdue();
+        if (mayAdvance.getAsBoolean()) {
+          snapshot();
+        }
+      });
     }
   }
 
@@ -394,14 +393,13 @@ public final class GroupState implements AutoCloseable {
 
   private void replayIfDue() {
     if (replays.isDue()) {
-      replaying.begin(
-          () -> {
-            try {
-              replays.runDue();
-            } catch (IOException | RuntimeException | Error failure) {
-              replayFailed(failure);
-            }
-          });
+      replaying.begin(() -> {
+        try {
+          replays.runDue();
+        } catch (IOException | RuntimeException | Error failure) {
+          replayFailed(failure);
+        }
+      });
     }
   }
 

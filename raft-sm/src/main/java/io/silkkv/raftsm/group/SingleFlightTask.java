@@ -19,14 +19,13 @@ public final class SingleFlightTask {
       return;
     }
     try {
-      executor.execute(
-          () -> {
-            try {
-              work.run();
-            } finally {
-              underWay.set(false);
-            }
-          });
+      executor.execute(() -> {
+        try {
+          work.run();
+        } finally {
+          underWay.set(false);
+        }
+      });
     } catch (RejectedExecutionException busy) {
       underWay.set(false);
     }

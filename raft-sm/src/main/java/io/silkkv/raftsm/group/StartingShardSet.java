@@ -39,9 +39,8 @@ public record StartingShardSet(
   /** The served shards whose stores lack what they had flushed. */
   public List<ShardSetEntry> lostShards() {
     return shardSet.entries().stream()
-        .filter(
-            listed ->
-                !listed.released() && !stores.get(listed.shardId()).reaches(listed.last().index()))
+        .filter(listed ->
+            !listed.released() && !stores.get(listed.shardId()).reaches(listed.last().index()))
         .sorted(Comparator.comparingLong(ShardSetEntry::shardId))
         .toList();
   }

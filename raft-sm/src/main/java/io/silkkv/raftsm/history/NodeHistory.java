@@ -84,12 +84,11 @@ public final class NodeHistory {
         history.delete(file);
       }
     }
-    shards.forEach(
-        (shardId, history) -> {
-          if (history.isGone()) {
-            shards.computeIfPresent(shardId, (id, now) -> now.isGone() ? null : now);
-          }
-        });
+    shards.forEach((shardId, history) -> {
+      if (history.isGone()) {
+        shards.computeIfPresent(shardId, (id, now) -> now.isGone() ? null : now);
+      }
+    });
   }
 
   /** Whether no shard has a record, in memory or in a file. */

@@ -112,18 +112,17 @@ public final class Preparations implements AutoCloseable {
    * Forgets applied changes, retries failed work, and polls followers. Call it every 100 ms or so.
    */
   public void tick() {
-    pending.forEach(
-        (shardId, each) -> {
-          if (closed || !each.work.isAhead()) {
-            if (pending.remove(shardId, each)) {
-              each.abandon();
-            }
-          } else if (each.countDownToRetry()) {
-            each.start();
-          } else if (each.allowPoll()) {
-            each.askAgain.run();
-          }
-        });
+    pending.forEach((shardId, each) -> {
+      if (closed || !each.work.isAhead()) {
+        if (pending.remove(shardId, each)) {
+          each.abandon();
+        }
+      } else if (each.countDownToRetry()) {
+        each.start();
+      } else if (each.allowPoll()) {
+        each.askAgain.run();
+      }
+    });
   }
 
   @Override
@@ -169,22 +168,19 @@ public final class Preparations implements AutoCloseable {
       long began = nanoTime.getAsLong();
       var unused =
           work.start()
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure != null) {
-                      LOG.info(
-                          "shard {} cannot be prepared: {}",
-                          work.newShardId(),
-                          failure.getMessage());
-                      if (scheduleRetry()) {
-                        return;
-                      }
-                    }
-                    long now = nanoTime.getAsLong();
-                    preparedNanos = now;
-                    deadline.complete(now + 2 * (now - began) + GRACE.toNanos());
-                    askAgain.run();
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure != null) {
+                  LOG.info(
+                      "shard {} cannot be prepared: {}", work.newShardId(), failure.getMessage());
+                  if (scheduleRetry()) {
+                    return;
+                  }
+                }
+                long now = nanoTime.getAsLong();
+                preparedNanos = now;
+                deadline.complete(now + 2 * (now - began) + GRACE.toNanos());
+                askAgain.run();
+              });
     }
 
     private synchronized boolean scheduleRetry() {

@@ -58,10 +58,9 @@ public final class EntrySpacing {
   public void update(long syncsPerSecond, Map<Long, Long> latest, long now) {
     double seconds = Math.max(1, now - updatedNanos) / 1e9;
     logs.keySet().retainAll(latest.keySet());
-    latest.forEach(
-        (group, index) ->
-            logs.compute(
-                group, (same, log) -> log == null ? new Log(index, 0, 0) : log.at(index, seconds)));
+    latest.forEach((group, index) ->
+        logs.compute(
+            group, (same, log) -> log == null ? new Log(index, 0, 0) : log.at(index, seconds)));
     double[] taken = logs.values().stream().mapToDouble(Log::taken).toArray();
     double share = MaxMinShare.level((double) syncsPerSecond, taken, MaxMinShare.GROWTH);
     updatedNanos = now;

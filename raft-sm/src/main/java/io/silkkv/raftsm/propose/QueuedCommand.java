@@ -73,24 +73,18 @@ final class QueuedCommand {
       return true;
     }
     return first.claim()
-        && last.updateAndGet(
-                known ->
-                    known != null
-                            && retry != null
-                            && retry.deadlineNanos() - known.deadlineNanos() > 0
-                        ? retry
-                        : known)
+        && last.updateAndGet(known ->
+            known != null && retry != null && retry.deadlineNanos() - known.deadlineNanos() > 0
+                ? retry
+                : known)
             != null;
   }
 
   /** Whether it is to enter an entry now. If not, it never will. */
   boolean claim(WaitEstimator backlog, long nowNanos) {
     return first == null
-        || (last.updateAndGet(
-                    known ->
-                        known != null && known.hasTime(nowNanos, backlog.forecast(0))
-                            ? known
-                            : null)
+        || (last.updateAndGet(known ->
+            known != null && known.hasTime(nowNanos, backlog.forecast(0)) ? known : null)
                 != null
             && first.claim());
   }

@@ -53,12 +53,11 @@ final class CheckpointOffer {
   void answered(Function<Duration, Executor> later) {
     later
         .apply(POLL)
-        .execute(
-            () -> {
-              if (!settle()) {
-                answered(later);
-              }
-            });
+        .execute(() -> {
+          if (!settle()) {
+            answered(later);
+          }
+        });
   }
 
   /** Whether nothing is left to do. */

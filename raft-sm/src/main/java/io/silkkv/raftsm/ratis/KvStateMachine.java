@@ -231,12 +231,11 @@ public final class KvStateMachine extends BaseStateMachine {
   @Override
   public void reinitialize() {
     getLifeCycle()
-        .startAndTransition(
-            () -> {
-              setLastAppliedTermIndex(termIndexOf(reported()));
-              LOG.info("{}: now at the received checkpoint {}", this, reported());
-              group().installed(reported().index());
-            });
+        .startAndTransition(() -> {
+          setLastAppliedTermIndex(termIndexOf(reported()));
+          LOG.info("{}: now at the received checkpoint {}", this, reported());
+          group().installed(reported().index());
+        });
   }
 
   /**

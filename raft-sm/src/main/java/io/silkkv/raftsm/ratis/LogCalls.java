@@ -32,11 +32,10 @@ final class LogCalls {
   /** From now on, for a division whose log is open. */
   static void announce(RaftServer.Division division, FileSystem files) {
     Path log = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
-    BY_TIMER.forEach(
-        (timer, work) -> {
-          Path file = log.resolve(work.file());
-          RaftMetrics.accompany(
-              division.getMemberId(), timer, () -> files.announce(work.operation(), file));
-        });
+    BY_TIMER.forEach((timer, work) -> {
+      Path file = log.resolve(work.file());
+      RaftMetrics.accompany(
+          division.getMemberId(), timer, () -> files.announce(work.operation(), file));
+    });
   }
 }

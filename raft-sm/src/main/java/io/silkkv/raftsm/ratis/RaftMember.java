@@ -240,12 +240,11 @@ public final class RaftMember implements GroupMember {
           .getRaftServer()
           .setConfigurationAsync(request)
           .exceptionallyCompose(failure -> CompletableFuture.failedFuture(notChanged(failure)))
-          .thenAccept(
-              reply -> {
-                if (!reply.isSuccess()) {
-                  throw notChanged(reply.getException());
-                }
-              })
+          .thenAccept(reply -> {
+            if (!reply.isSuccess()) {
+              throw notChanged(reply.getException());
+            }
+          })
           // Leaves Ratis' thread, as in transferLeadership.
           .whenCompleteAsync((done, failure) -> {});
     } catch (IOException | RuntimeException failure) {
@@ -343,13 +342,12 @@ public final class RaftMember implements GroupMember {
 
     return transport
         .catchesUp(group, RaftPeerId.valueOf(peerId))
-        .thenCompose(
-            caughtUp -> {
-              if (!caughtUp) {
-                throw notTaken(peerId, new TimeoutException("its log stays behind"));
-              }
-              return transfer(division, peerId);
-            })
+        .thenCompose(caughtUp -> {
+          if (!caughtUp) {
+            throw notTaken(peerId, new TimeoutException("its log stays behind"));
+          }
+          return transfer(division, peerId);
+        })
         // Ratis answers under its server's lock, which the caller's next transfer would wait for.
         .whenCompleteAsync((done, failure) -> ended(peerId, start, failure));
   }
@@ -362,12 +360,11 @@ public final class RaftMember implements GroupMember {
           .transferLeadershipAsync(request)
           .exceptionallyCompose(
               failure -> CompletableFuture.failedFuture(notTaken(peerId, failure)))
-          .thenAccept(
-              reply -> {
-                if (!reply.isSuccess()) {
-                  throw notTaken(peerId, reply.getException());
-                }
-              });
+          .thenAccept(reply -> {
+            if (!reply.isSuccess()) {
+              throw notTaken(peerId, reply.getException());
+            }
+          });
     } catch (IOException failure) {
       return CompletableFuture.failedFuture(notTaken(peerId, failure));
     }

@@ -46,19 +46,18 @@ final class SnapshotInstaller {
     return group
         .download()
         .start(leader, minIndex, firstAvailable.getIndex() <= 0)
-        .thenCompose(
-            received -> {
-              var answer = new CompletableFuture<TermIndex>();
-              whenLogIsWritten(
-                  group,
-                  () -> {
-                    answer.complete(received.map(FlushedSnapshot::termIndexOf).orElse(null));
-                    if (offered != null) {
-                      offered.answered(later);
-                    }
-                  });
-              return answer;
-            });
+        .thenCompose(received -> {
+          var answer = new CompletableFuture<TermIndex>();
+          whenLogIsWritten(
+              group,
+              () -> {
+                answer.complete(received.map(FlushedSnapshot::termIndexOf).orElse(null));
+                if (offered != null) {
+                  offered.answered(later);
+                }
+              });
+          return answer;
+        });
   }
 
   /** Ratis has taken the answer of the last {@link #install}. */

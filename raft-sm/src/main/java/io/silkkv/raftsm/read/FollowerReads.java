@@ -232,13 +232,12 @@ public final class FollowerReads {
     var unused =
         leader
             .get()
-            .whenComplete(
-                (index, failure) -> {
-                  Round following = answered(round, failure == null ? index : null);
-                  if (following != null) {
-                    ask(following, leader);
-                  }
-                });
+            .whenComplete((index, failure) -> {
+              Round following = answered(round, failure == null ? index : null);
+              if (following != null) {
+                ask(following, leader);
+              }
+            });
   }
 
   /**
@@ -348,14 +347,13 @@ public final class FollowerReads {
   }
 
   private void takeOverdue(List<Waiting> reads, long now, List<Waiting> overdue) {
-    reads.removeIf(
-        read -> {
-          boolean late = now - read.arrivedAt >= limitNanos;
-          if (late) {
-            overdue.add(read);
-          }
-          return late;
-        });
+    reads.removeIf(read -> {
+      boolean late = now - read.arrivedAt >= limitNanos;
+      if (late) {
+        overdue.add(read);
+      }
+      return late;
+    });
   }
 
   private void refuse(List<Waiting> reads, Outcome why) {

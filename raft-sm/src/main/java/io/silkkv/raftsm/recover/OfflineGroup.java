@@ -218,14 +218,13 @@ final class OfflineGroup implements GroupListener, LogTail {
         .filter(listed -> !state.isUpToDate(listed))
         .map(ShardSetEntry::shardId)
         .sorted()
-        .forEach(
-            shardId ->
-                warnings.add(
-                    "shard "
-                        + shardId
-                        + " has damaged or missing files, so its logged writes after version "
-                        + state.stores().get(shardId).applied().sequence()
-                        + " cannot be applied"));
+        .forEach(shardId ->
+            warnings.add(
+                "shard "
+                    + shardId
+                    + " has damaged or missing files, so its logged writes after version "
+                    + state.stores().get(shardId).applied().sequence()
+                    + " cannot be applied"));
     return warnings;
   }
 

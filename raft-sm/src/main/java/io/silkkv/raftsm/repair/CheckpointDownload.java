@@ -150,12 +150,11 @@ public final class CheckpointDownload implements AutoCloseable {
     }
     later
         .apply(KEEP_LEFTOVERS)
-        .execute(
-            () -> {
-              if (isIdle()) {
-                fetch.dropLeftovers();
-              }
-            });
+        .execute(() -> {
+          if (isIdle()) {
+            fetch.dropLeftovers();
+          }
+        });
   }
 
   /** The position of the checkpoint that was received last; null when there is none. */
@@ -197,12 +196,10 @@ public final class CheckpointDownload implements AutoCloseable {
     }
     later
         .apply(pause)
-        .execute(
-            () ->
-                attempt
-                    .answer()
-                    .completeExceptionally(
-                        new IllegalStateException(
-                            "no checkpoint from " + attempt.from(), failure)));
+        .execute(() ->
+            attempt
+                .answer()
+                .completeExceptionally(
+                    new IllegalStateException("no checkpoint from " + attempt.from(), failure)));
   }
 }

@@ -258,11 +258,10 @@ public final class GroupRepair {
     return listener
         .chooseSuccessors(state.shardSet().group(), successors)
         .thenCompose(peers::handOver)
-        .exceptionally(
-            e -> {
-              LOG.debug("shard {}: nobody takes over the leadership", shardId, e);
-              return null;
-            });
+        .exceptionally(e -> {
+          LOG.debug("shard {}: nobody takes over the leadership", shardId, e);
+          return null;
+        });
   }
 
   private void repair(long shardId, boolean mayRebuild) throws InterruptedException {
@@ -345,10 +344,9 @@ public final class GroupRepair {
         own.applied().index() >= 0 || own.health().isHalted()
             ? Stream.of(own)
             : state.stores().all().stream()
-                .filter(
-                    store ->
-                        state.shardSet().entry(store.shardId()) == null
-                            && store.applied().index() >= 0);
+                .filter(store ->
+                    state.shardSet().entry(store.shardId()) == null
+                        && store.applied().index() >= 0);
     return sources.filter(store -> store.health().damage() != null).toList();
   }
 

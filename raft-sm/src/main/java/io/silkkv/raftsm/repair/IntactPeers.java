@@ -69,11 +69,10 @@ public final class IntactPeers {
     List<String> others = peerIds.subList(1, peerIds.size());
     return ask(peerIds.get(0))
         .thenCompose(said -> transfer(peerIds.get(0), said.orElse(ReplicaProgress.NONE)))
-        .exceptionallyCompose(
-            failure ->
-                others.isEmpty() || !member.leads()
-                    ? CompletableFuture.failedFuture(failure)
-                    : handOver(others));
+        .exceptionallyCompose(failure ->
+            others.isEmpty() || !member.leads()
+                ? CompletableFuture.failedFuture(failure)
+                : handOver(others));
   }
 
   private CompletableFuture<Void> transfer(String peerId, ReplicaProgress progress) {
@@ -95,13 +94,12 @@ public final class IntactPeers {
     List<CompletableFuture<Optional<ReplicaProgress>>> answers =
         member.otherVoters().stream().map(this::ask).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              List<ReplicaProgress> all =
-                  answers.stream().flatMap(each -> each.join().stream()).toList();
-              intactIndex.accumulateAndGet(enough(all), Math::max);
-              return all;
-            });
+        .thenApply(done -> {
+          List<ReplicaProgress> all =
+              answers.stream().flatMap(each -> each.join().stream()).toList();
+          intactIndex.accumulateAndGet(enough(all), Math::max);
+          return all;
+        });
   }
 
   private long enough(List<ReplicaProgress> answers) {

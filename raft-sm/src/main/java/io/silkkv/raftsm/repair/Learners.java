@@ -73,14 +73,13 @@ public final class Learners {
     member.holdBack(followed);
     CompletableFuture<Void> change = member.changeMembers(expected, voters);
     var unused =
-        change.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                next.change().complete(null);
-              } else {
-                next.change().completeExceptionally(failure);
-              }
-            });
+        change.whenComplete((done, failure) -> {
+          if (failure == null) {
+            next.change().complete(null);
+          } else {
+            next.change().completeExceptionally(failure);
+          }
+        });
     unused = next.change().whenComplete((done, failure) -> change.cancel(false));
   }
 
@@ -99,13 +98,12 @@ public final class Learners {
                     intact.add(peer);
                   }
                 })
-            .whenComplete(
-                (done, silent) -> {
-                  if (intact.containsAll(now.peers()) && isOpen(now)) {
-                    member.letVote();
-                  }
-                  asking.set(false);
-                });
+            .whenComplete((done, silent) -> {
+              if (intact.containsAll(now.peers()) && isOpen(now)) {
+                member.letVote();
+              }
+              asking.set(false);
+            });
   }
 
   private CompletableFuture<Void> askAll(

@@ -88,14 +88,13 @@ public final class EarlyChild {
     return store
         .flushes()
         .flushUpTo(index)
-        .thenApply(
-            position -> {
-              if (position.index() < index) {
-                throw new CorruptionException(
-                    swap.engine().toString(), -1, "the new shard of a split was not flushed");
-              }
-              deleteMarker();
-              return mark;
-            });
+        .thenApply(position -> {
+          if (position.index() < index) {
+            throw new CorruptionException(
+                swap.engine().toString(), -1, "the new shard of a split was not flushed");
+          }
+          deleteMarker();
+          return mark;
+        });
   }
 }

@@ -217,14 +217,13 @@ public final class ShardStores implements AutoCloseable {
   /** The numbers of the directories and stores that no group needs. */
   public Set<Long> unclaimed() throws IOException {
     Set<Long> found = directories();
-    stores.forEach(
-        (shardId, known) -> {
-          if (known.claims() > 0) {
-            found.remove(shardId);
-          } else {
-            found.add(shardId);
-          }
-        });
+    stores.forEach((shardId, known) -> {
+      if (known.claims() > 0) {
+        found.remove(shardId);
+      } else {
+        found.add(shardId);
+      }
+    });
     return found;
   }
 

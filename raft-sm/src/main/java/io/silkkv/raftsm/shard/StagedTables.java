@@ -352,18 +352,17 @@ public final class StagedTables {
   /** Deletes the tables that nobody needs. May block. */
   public void sweep() {
     uses()
-        .forEach(
-            (file, uses) -> {
-              if (uses.stream().allMatch(use -> use.store().hasFlushed(use.index()))) {
-                boolean ingested =
-                    uses.stream().anyMatch(use -> use.store().ingests().hasIngested(use.id()));
-                synchronized (naming) {
-                  if (release(file, uses, ingested)) {
-                    delete(file);
-                  }
-                }
+        .forEach((file, uses) -> {
+          if (uses.stream().allMatch(use -> use.store().hasFlushed(use.index()))) {
+            boolean ingested =
+                uses.stream().anyMatch(use -> use.store().ingests().hasIngested(use.id()));
+            synchronized (naming) {
+              if (release(file, uses, ingested)) {
+                delete(file);
               }
-            });
+            }
+          }
+        });
   }
 
   private synchronized Map<Path, Set<Use>> uses() {

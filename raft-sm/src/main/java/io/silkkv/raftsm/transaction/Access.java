@@ -124,11 +124,9 @@ public record Access(List<Keys> keys) {
     RangeTree<Slice, Boolean> ranges = tree;
     return other ->
         other.keys.stream()
-            .anyMatch(
-                each -> {
-                  Predicate<Boolean> blocks = exclusive -> exclusive || each.written();
-                  return each.in(written).stream().anyMatch(blocks)
-                      || each.overlaps(ranges, blocks);
-                });
+            .anyMatch(each -> {
+              Predicate<Boolean> blocks = exclusive -> exclusive || each.written();
+              return each.in(written).stream().anyMatch(blocks) || each.overlaps(ranges, blocks);
+            });
   }
 }

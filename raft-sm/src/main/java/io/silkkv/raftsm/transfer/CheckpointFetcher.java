@@ -70,23 +70,22 @@ public final class CheckpointFetcher {
       long shardId, String fromPeerId, long minIndex, Path incoming, boolean urgent) {
     CompletableFuture<LogPosition> result = new CompletableFuture<>();
     try {
-      executor.execute(
-          () -> {
-            try {
-              Channel channel = channels.apply(fromPeerId);
-              Fetch fetch = new Fetch(files, channel, options, urgent, tools);
-              result.complete(fetch.run(shardId, fromPeerId, minIndex, incoming));
-            } catch (IOException | RuntimeException e) {
-              result.completeExceptionally(e);
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-              result.completeExceptionally(new TransferException("this node is stopping", e));
-            } catch (Error e) {
-              // Whoever asked waits for an answer, and would for ever.
-              result.completeExceptionally(e);
-              throw e;
-            }
-          });
+      executor.execute(() -> {
+        try {
+          Channel channel = channels.apply(fromPeerId);
+          Fetch fetch = new Fetch(files, channel, options, urgent, tools);
+          result.complete(fetch.run(shardId, fromPeerId, minIndex, incoming));
+        } catch (IOException | RuntimeException e) {
+          result.completeExceptionally(e);
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          result.completeExceptionally(new TransferException("this node is stopping", e));
+        } catch (Error e) {
+          // Whoever asked waits for an answer, and would for ever.
+          result.completeExceptionally(e);
+          throw e;
+        }
+      });
     } catch (RejectedExecutionException e) {
       result.completeExceptionally(new TransferException("this node is stopping", e));
     }

@@ -176,27 +176,26 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   public void getRoster(GetRosterRequest request, StreamObserver<GetRosterResponse> observer) {
     long group = request.getGroup();
     try {
-      execute(
-          () -> {
-            byte[] shardSet = shardSets.offer(group, request.getMinIndex());
-            if (shardSet == null) {
-              observer.onError(
-                  status(
-                      Status.FAILED_PRECONDITION,
-                      "group "
-                          + group
-                          + " is not applied up to index "
-                          + request.getMinIndex()
-                          + " here"));
-              return;
-            }
-            synchronized (this) {
-              servedAt.put(group, environment.nanoTime().getAsLong());
-            }
-            observer.onNext(
-                GetRosterResponse.newBuilder().setRoster(ByteString.copyFrom(shardSet)).build());
-            observer.onCompleted();
-          });
+      execute(() -> {
+        byte[] shardSet = shardSets.offer(group, request.getMinIndex());
+        if (shardSet == null) {
+          observer.onError(
+              status(
+                  Status.FAILED_PRECONDITION,
+                  "group "
+                      + group
+                      + " is not applied up to index "
+                      + request.getMinIndex()
+                      + " here"));
+          return;
+        }
+        synchronized (this) {
+          servedAt.put(group, environment.nanoTime().getAsLong());
+        }
+        observer.onNext(
+            GetRosterResponse.newBuilder().setRoster(ByteString.copyFrom(shardSet)).build());
+        observer.onCompleted();
+      });
     } catch (RejectedExecutionException stopping) {
       observer.onError(status(Status.UNAVAILABLE, "this node is stopping"));
     }
@@ -258,19 +257,18 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     // From here on opened() or the failure branch gives the place back, whatever happens.
     CompletableFuture<OpenCheckpointResponse> unused =
         takeFor(request, source)
-            .whenComplete(
-                (response, failure) -> {
-                  synchronized (this) {
-                    opening--;
-                  }
-                  if (failure == null) {
-                    boolean lost = source.lostRedundancy().getAsBoolean();
-                    observer.onNext(response.toBuilder().setLostRedundancy(lost).build());
-                    observer.onCompleted();
-                  } else {
-                    observer.onError(explain(shardId, failure));
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              synchronized (this) {
+                opening--;
+              }
+              if (failure == null) {
+                boolean lost = source.lostRedundancy().getAsBoolean();
+                observer.onNext(response.toBuilder().setLostRedundancy(lost).build());
+                observer.onCompleted();
+              } else {
+                observer.onError(explain(shardId, failure));
+              }
+            });
   }
 
   private CompletableFuture<OpenCheckpointResponse> takeFor(
@@ -338,9 +336,8 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
             .setSequence(pin.files().position().sequence());
     pin.files()
         .sizes()
-        .forEach(
-            (name, size) ->
-                response.addFiles(CheckpointFile.newBuilder().setName(name).setSize(size)));
+        .forEach((name, size) ->
+            response.addFiles(CheckpointFile.newBuilder().setName(name).setSize(size)));
     return response.build();
   }
 
@@ -372,19 +369,16 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
       return;
     }
     try {
-      execute(
-          () -> {
-            try {
-              byte[] sha256 = SpareTables.digest(files, pin.files().file(request.getName(), 0, 0));
-              pin.used(environment.nanoTime().getAsLong());
-              observer.onNext(
-                  FileDigest.newBuilder().setSha256(ByteString.copyFrom(sha256)).build());
-              observer.onCompleted();
-            } catch (IOException e) {
-              observer.onError(
-                  status(Status.INTERNAL, "cannot read " + request.getName() + ": " + e));
-            }
-          });
+      execute(() -> {
+        try {
+          byte[] sha256 = SpareTables.digest(files, pin.files().file(request.getName(), 0, 0));
+          pin.used(environment.nanoTime().getAsLong());
+          observer.onNext(FileDigest.newBuilder().setSha256(ByteString.copyFrom(sha256)).build());
+          observer.onCompleted();
+        } catch (IOException e) {
+          observer.onError(status(Status.INTERNAL, "cannot read " + request.getName() + ": " + e));
+        }
+      });
     } catch (RejectedExecutionException stopping) {
       observer.onError(status(Status.UNAVAILABLE, "this node is stopping"));
     }
@@ -394,19 +388,17 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   public void checkFile(CheckFileRequest request, StreamObserver<CheckFileResponse> observer) {
     CheckpointSource source = shards.apply(request.getShardId());
     try {
-      execute(
-          () -> {
-            try {
-              if (source != null) {
-                source.check().run(request.getName());
-              }
-              observer.onNext(CheckFileResponse.getDefaultInstance());
-              observer.onCompleted();
-            } catch (IOException | EngineException e) {
-              observer.onError(
-                  status(Status.INTERNAL, "cannot read " + request.getName() + ": " + e));
-            }
-          });
+      execute(() -> {
+        try {
+          if (source != null) {
+            source.check().run(request.getName());
+          }
+          observer.onNext(CheckFileResponse.getDefaultInstance());
+          observer.onCompleted();
+        } catch (IOException | EngineException e) {
+          observer.onError(status(Status.INTERNAL, "cannot read " + request.getName() + ": " + e));
+        }
+      });
     } catch (RejectedExecutionException stopping) {
       observer.onError(status(Status.UNAVAILABLE, "this node is stopping"));
     }
@@ -445,14 +437,13 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     try {
       environment
           .readers()
-          .execute(
-              () -> {
-                if (pin != null) {
-                  pin.release();
-                }
-                observer.onNext(ReleaseCheckpointResponse.getDefaultInstance());
-                observer.onCompleted();
-              });
+          .execute(() -> {
+            if (pin != null) {
+              pin.release();
+            }
+            observer.onNext(ReleaseCheckpointResponse.getDefaultInstance());
+            observer.onCompleted();
+          });
     } catch (RejectedExecutionException stopping) {
       observer.onError(status(Status.UNAVAILABLE, "this node is stopping"));
     }

@@ -256,18 +256,17 @@ class CommandApplierTest {
     Replica(FakeEngine.Disk disk) {
       this.disk = disk;
       this.store =
-          Stores.open(
-              (directory, listener) -> {
-                engine =
-                    new FakeEngine(disk, listener) {
-                      @Override
-                      public VersionedValue get(Slice key) {
-                        reads++;
-                        return super.get(key);
-                      }
-                    };
-                return engine;
-              });
+          Stores.open((directory, listener) -> {
+            engine =
+                new FakeEngine(disk, listener) {
+                  @Override
+                  public VersionedValue get(Slice key) {
+                    reads++;
+                    return super.get(key);
+                  }
+                };
+            return engine;
+          });
       this.nextIndex = disk.flushed().index() + 1;
     }
 

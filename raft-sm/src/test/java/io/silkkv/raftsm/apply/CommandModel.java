@@ -125,10 +125,9 @@ public final class CommandModel {
         range ->
             range.sequence() <= sequenceOfLastEntry
                 && data.subMap(range.key(), range.end()).entrySet().stream()
-                    .noneMatch(
-                        each ->
-                            live(each.getKey()) != null
-                                && each.getValue().version() > range.sequence()));
+                    .noneMatch(each ->
+                        live(each.getKey()) != null
+                            && each.getValue().version() > range.sequence()));
   }
 
   private CommandResult execute(Command command) {

@@ -141,11 +141,10 @@ class RangeConditionTest {
     }
     List<KeyInterval> searched = new ArrayList<>();
     RangeChecks checks =
-        new RangeChecks(
-            (start, end, sequence) -> {
-              searched.add(new KeyInterval(start, end));
-              return null;
-            });
+        new RangeChecks((start, end, sequence) -> {
+          searched.add(new KeyInterval(start, end));
+          return null;
+        });
 
     assertThat(checks.firstFailed(conditions, range -> false)).isEqualTo(1000);
     assertThat(searched).containsExactly(new KeyInterval(number(4000), number(6000)));

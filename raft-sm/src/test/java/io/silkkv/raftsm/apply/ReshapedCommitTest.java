@@ -123,9 +123,8 @@ class ReshapedCommitTest {
       reshapeALittle();
     }
     List<Ended> answers = new ArrayList<>();
-    shards.forEach(
-        (first, shard) ->
-            answers.add((Ended) shard.apply(step(new Commit(attempt, first, List.of(), true)))));
+    shards.forEach((first, shard) ->
+        answers.add((Ended) shard.apply(step(new Commit(attempt, first, List.of(), true)))));
     assertThat(answers.stream().map(Ended::home).filter(Objects::nonNull)).containsExactly(home);
     Versions versions =
         Versions.union(answers.stream().map(Ended::versions).filter(Objects::nonNull).toList());
@@ -235,21 +234,19 @@ class ReshapedCommitTest {
       // A touch that has missed only reads.
       if (keys.written()
           || batch.updates().stream()
-              .noneMatch(
-                  each ->
-                      each instanceof Update.Touch
-                          && interval(new Access.Keys(each.key(), null, true))
-                                  .within(range.start(), range.end())
-                              != null)) {
+              .noneMatch(each ->
+                  each instanceof Update.Touch
+                      && interval(new Access.Keys(each.key(), null, true))
+                              .within(range.start(), range.end())
+                          != null)) {
         Locks locks = shards.get(first).state.intents().locks();
         assertThat(!locks.isEmpty() && locks.block(access)).isEqualTo(blocked);
         assertThat(locks.heldAgainst(access).isEmpty()).isEqualTo(!blocked);
         assertThat(locks.heldAgainst(access))
             .isSortedAccordingTo(Comparator.comparing(Locks.Held::key))
-            .allMatch(
-                lock ->
-                    lock.key().compareTo(range.start()) >= 0
-                        && lock.behind().compareTo(range.end()) <= 0);
+            .allMatch(lock ->
+                lock.key().compareTo(range.start()) >= 0
+                    && lock.behind().compareTo(range.end()) <= 0);
       }
     }
   }

@@ -105,11 +105,9 @@ class ShardSplitTest {
   /** One entry for each letter from a to z. */
   private void fillLog() {
     IntStream.rangeClosed('a', 'z')
-        .forEach(
-            letter ->
-                log.add(
-                    Entries.of(
-                        PARENT, 1_000, 0, List.of(put(Character.toString(letter), letter)))));
+        .forEach(letter ->
+            log.add(
+                Entries.of(PARENT, 1_000, 0, List.of(put(Character.toString(letter), letter)))));
   }
 
   private static List<String> letters(char from, char to) {

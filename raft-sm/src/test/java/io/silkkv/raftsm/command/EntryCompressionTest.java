@@ -97,9 +97,8 @@ class EntryCompressionTest {
                       .isInstanceOf(EntryFormatException.class),
               bytes ->
                   assertThat(
-                          catchThrowable(
-                              () ->
-                                  assertThat(encode(EntryCodec.decode(7, bytes))).isEqualTo(plain)))
+                          catchThrowable(() ->
+                              assertThat(encode(EntryCodec.decode(7, bytes))).isEqualTo(plain)))
                       .isNull());
     }
   }

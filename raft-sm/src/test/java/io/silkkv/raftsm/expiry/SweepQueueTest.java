@@ -13,13 +13,12 @@ class SweepQueueTest {
     List<Runnable> tasks = new ArrayList<>();
     List<String> ran = new ArrayList<>();
     SweepQueue queue =
-        new SweepQueue(
-            task -> {
-              if (tasks.size() == 5) {
-                throw new RejectedExecutionException();
-              }
-              tasks.add(task);
-            });
+        new SweepQueue(task -> {
+          if (tasks.size() == 5) {
+            throw new RejectedExecutionException();
+          }
+          tasks.add(task);
+        });
     for (String step : List.of("a", "b", "c", "late 1", "late 2")) {
       assertThat(queue.offer(() -> ran.add(step), step.startsWith("late"))).isTrue();
     }

@@ -24,11 +24,10 @@ class HandoverTest {
     node = history.leader;
     node.settle();
     history.put(30);
-    disk.failWhen(
-        call ->
-            call.operation() == FaultInjectingFileSystem.Operation.CREATE
-                && call.path().startsWith(SimulatedNode.SHARDS)
-                && !diskWorks.join());
+    disk.failWhen(call ->
+        call.operation() == FaultInjectingFileSystem.Operation.CREATE
+            && call.path().startsWith(SimulatedNode.SHARDS)
+            && !diskWorks.join());
   }
 
   @AfterEach
@@ -56,11 +55,9 @@ class HandoverTest {
 
     diskWorks.complete(true);
     Awaitility.await()
-        .until(
-            () -> {
-              node.settle();
-              return node.group(2).snapshots().durable().index()
-                  == node.group(2).shardSet().index();
-            });
+        .until(() -> {
+          node.settle();
+          return node.group(2).snapshots().durable().index() == node.group(2).shardSet().index();
+        });
   }
 }

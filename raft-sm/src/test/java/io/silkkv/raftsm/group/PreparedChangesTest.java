@@ -185,16 +185,15 @@ class PreparedChangesTest {
   /** The child's flush queues behind another, which goes on only when its engine closes. */
   private void splitWhileTheChildCannotFlush() throws IOException {
     history.prepareSplit(10, () -> {});
-    files.failWhen(
-        call -> {
-          if (call.operation() == Operation.CREATE && call.path().startsWith(MARK.getParent())) {
-            while (!unblocked.isDone() && store(5).flushed().index() >= 0) {
-              LockSupport.parkNanos(1_000_000);
-            }
-            unblocked.complete(null);
-          }
-          return false;
-        });
+    files.failWhen(call -> {
+      if (call.operation() == Operation.CREATE && call.path().startsWith(MARK.getParent())) {
+        while (!unblocked.isDone() && store(5).flushed().index() >= 0) {
+          LockSupport.parkNanos(1_000_000);
+        }
+        unblocked.complete(null);
+      }
+      return false;
+    });
     history.put(14);
     store(5).flushes().flushSoon();
     history.put(16);
@@ -219,11 +218,10 @@ class PreparedChangesTest {
   @EnumSource(names = {"CREATE", "RENAME"})
   void aPreparationThatFailsTwiceStillSparesTheApplyThread(Operation failing) throws IOException {
     AtomicInteger faults = new AtomicInteger(2);
-    files.failWhen(
-        call ->
-            call.operation() == failing
-                && call.path().startsWith(CHILD)
-                && faults.getAndDecrement() > 0);
+    files.failWhen(call ->
+        call.operation() == failing
+            && call.path().startsWith(CHILD)
+            && faults.getAndDecrement() > 0);
     history.prepareSplit(10, () -> {});
     assertThat(faults).hasNegativeValue();
     history.put(14);
@@ -372,16 +370,13 @@ class PreparedChangesTest {
     // Neither flush ends unless the other has begun.
     List<CompletableFuture<Void>> began =
         List.of(new CompletableFuture<>(), new CompletableFuture<>());
-    files.failWhen(
-        call -> {
-          if (call.operation() == Operation.SYNC && call.path().toString().endsWith(".sst")) {
-            began
-                .get(call.path().startsWith(SimulatedNode.SHARDS.resolve("2")) ? 0 : 1)
-                .complete(null);
-            began.forEach(CompletableFuture::join);
-          }
-          return false;
-        });
+    files.failWhen(call -> {
+      if (call.operation() == Operation.SYNC && call.path().toString().endsWith(".sst")) {
+        began.get(call.path().startsWith(SimulatedNode.SHARDS.resolve("2")) ? 0 : 1).complete(null);
+        began.forEach(CompletableFuture::join);
+      }
+      return false;
+    });
     history.merge(25);
     history.verify(history.leader);
   }
@@ -429,25 +424,23 @@ class PreparedChangesTest {
   }
 
   private void blockSyncsIn(Path directory) {
-    files.failWhen(
-        call -> {
-          if (isSync(call) && call.path().startsWith(directory)) {
-            unblocked.join();
-          }
-          return false;
-        });
+    files.failWhen(call -> {
+      if (isSync(call) && call.path().startsWith(directory)) {
+        unblocked.join();
+      }
+      return false;
+    });
   }
 
   private List<Call> recordOwnCalls() {
     Thread own = Thread.currentThread();
     List<Call> calls = new CopyOnWriteArrayList<>();
-    files.failWhen(
-        call -> {
-          if (Thread.currentThread().equals(own)) {
-            calls.add(call);
-          }
-          return false;
-        });
+    files.failWhen(call -> {
+      if (Thread.currentThread().equals(own)) {
+        calls.add(call);
+      }
+      return false;
+    });
     return calls;
   }
 

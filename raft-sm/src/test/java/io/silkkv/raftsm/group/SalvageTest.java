@@ -104,9 +104,8 @@ class SalvageTest {
         ByteString key = ByteString.copyFromUtf8("k" + (100 + i));
         History.Owner owner = history.owner(i);
         assertThat(found.getCopiesList())
-            .filteredOn(
-                copy ->
-                    copy.getGroup() != 0 && KeyOrder.inRange(key, copy.getStart(), copy.getEnd()))
+            .filteredOn(copy ->
+                copy.getGroup() != 0 && KeyOrder.inRange(key, copy.getStart(), copy.getEnd()))
             .singleElement()
             .extracting(ShardCopy::getShardId, ShardCopy::getGroup, ShardCopy::getSequence)
             .containsExactly(

@@ -31,11 +31,10 @@ class ShardSetTest {
       Set<Map.Entry<Long, LogEntry>> changes = new LinkedHashSet<>();
       for (int step = 0; step < 60; step++) {
         history.goOn(seeded.random(), 1);
-        history.logs.forEach(
-            (group, log) ->
-                log.stream()
-                    .filter(LogEntry.Change.class::isInstance)
-                    .forEach(entry -> changes.add(Map.entry(group, entry))));
+        history.logs.forEach((group, log) ->
+            log.stream()
+                .filter(LogEntry.Change.class::isInstance)
+                .forEach(entry -> changes.add(Map.entry(group, entry))));
         for (var change : changes) {
           assertThat(history.append(change.getKey(), change.getValue()))
               .containsExactly(new CommandResult.Moved());

@@ -62,13 +62,12 @@ public class ProposalBatcherBenchmark {
 
   private void append(Proposal proposal) {
     log.add(proposal);
-    applier.execute(
-        () -> {
-          Proposal next = log.remove();
-          next.complete(
-              Collections.nCopies(Entries.commands(next.entry()).size(), RESULT),
-              new EntryTimes(0, 0, 0, 0));
-        });
+    applier.execute(() -> {
+      Proposal next = log.remove();
+      next.complete(
+          Collections.nCopies(Entries.commands(next.entry()).size(), RESULT),
+          new EntryTimes(0, 0, 0, 0));
+    });
   }
 
   @TearDown

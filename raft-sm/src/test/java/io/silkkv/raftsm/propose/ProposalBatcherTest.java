@@ -278,13 +278,12 @@ class ProposalBatcherTest extends BatcherFixture {
   void aLogThatThrowsEndsOnlyTheCommandsOfItsEntry() {
     AtomicBoolean broken = new AtomicBoolean(true);
     ProposalBatcher shaky =
-        batcher(
-            proposal -> {
-              if (broken.get()) {
-                throw new StackOverflowError("of the test");
-              }
-              log.add(proposal);
-            });
+        batcher(proposal -> {
+          if (broken.get()) {
+            throw new StackOverflowError("of the test");
+          }
+          log.add(proposal);
+        });
     for (int i = 0; i < 2 * OPTIONS.entriesInFlight(); i++) {
       assertThatThrownBy(shaky.propose(7, command("a", 10))::join)
           .cause()
@@ -320,9 +319,8 @@ class ProposalBatcherTest extends BatcherFixture {
   void aLogThatAnswersWithinTheCallIsFine() {
     AtomicInteger version = new AtomicInteger();
     ProposalBatcher immediate =
-        batcher(
-            proposal ->
-                complete(proposal, version.addAndGet(Entries.commands(proposal.entry()).size())));
+        batcher(proposal ->
+            complete(proposal, version.addAndGet(Entries.commands(proposal.entry()).size())));
     for (int i = 1; i <= 100; i++) {
       assertThat(immediate.propose(7, command("k", 10))).isCompletedWithValue(new Applied(i));
     }
@@ -342,11 +340,10 @@ class ProposalBatcherTest extends BatcherFixture {
             ProposalOptions.DEFAULT,
             shardId -> null,
             proposal ->
-                raft.execute(
-                    () -> {
-                      entries.add(EntryCodec.decode(7, proposal.bytes()));
-                      complete(proposal, 1);
-                    }),
+                raft.execute(() -> {
+                  entries.add(EntryCodec.decode(7, proposal.bytes()));
+                  complete(proposal, 1);
+                }),
             () -> Instant.EPOCH,
             new ProposalThreads(
                 pool,

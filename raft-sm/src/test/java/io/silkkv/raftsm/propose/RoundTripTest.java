@@ -64,11 +64,10 @@ class RoundTripTest {
       var unused =
           batcher
               .propose(7, BatcherFixture.command("k", bytes))
-              .thenRun(
-                  () -> {
-                    latencies.accept(now - start);
-                    then.run();
-                  });
+              .thenRun(() -> {
+                latencies.accept(now - start);
+                then.run();
+              });
     }
 
     void putAgainAndAgain(int bytes, int pause) {

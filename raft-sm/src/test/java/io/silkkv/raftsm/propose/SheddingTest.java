@@ -52,20 +52,19 @@ class SheddingTest extends BatcherFixture {
       long sent = nanos;
       var unused =
           propose(command("k", 1_000), caller)
-              .whenComplete(
-                  (result, failure) -> {
-                    if (failure instanceof ProposalException shed) {
-                      assertThat(shed.maybeApplied()).isFalse();
-                      tally.refusedAtOnce += nanos == sent ? 1 : 0;
-                      tally.dropped += nanos == sent ? 0 : 1;
-                      tally.longestRetryMillis =
-                          Math.max(tally.longestRetryMillis, shed.retryAfterMillis());
-                    } else if (nanos <= caller.deadlineNanos()) {
-                      tally.inTime++;
-                    } else {
-                      tally.late++;
-                    }
-                  });
+              .whenComplete((result, failure) -> {
+                if (failure instanceof ProposalException shed) {
+                  assertThat(shed.maybeApplied()).isFalse();
+                  tally.refusedAtOnce += nanos == sent ? 1 : 0;
+                  tally.dropped += nanos == sent ? 0 : 1;
+                  tally.longestRetryMillis =
+                      Math.max(tally.longestRetryMillis, shed.retryAfterMillis());
+                } else if (nanos <= caller.deadlineNanos()) {
+                  tally.inTime++;
+                } else {
+                  tally.late++;
+                }
+              });
     }
   }
 

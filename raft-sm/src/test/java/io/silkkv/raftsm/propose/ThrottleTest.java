@@ -292,17 +292,16 @@ class ThrottleTest {
                       began,
                       began + timeout,
                       0))
-              .whenComplete(
-                  (result, failure) -> {
-                    if (failure instanceof ProposalException refusal) {
-                      lastRefusal = refusal;
-                      refusalWaits.accept(now - began);
-                    } else {
-                      latencies.accept(now - began);
-                      longestGap = Math.max(longestGap, now - lastWritten);
-                      lastWritten = now;
-                    }
-                  });
+              .whenComplete((result, failure) -> {
+                if (failure instanceof ProposalException refusal) {
+                  lastRefusal = refusal;
+                  refusalWaits.accept(now - began);
+                } else {
+                  latencies.accept(now - began);
+                  longestGap = Math.max(longestGap, now - lastWritten);
+                  lastWritten = now;
+                }
+              });
     }
   }
 }

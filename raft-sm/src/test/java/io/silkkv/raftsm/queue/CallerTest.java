@@ -12,17 +12,17 @@ class CallerTest {
   @CsvSource(
       textBlock =
           """
-    # sheddable, socket, elapsed, forecast wait and service, has time
-    true,  9000, 4799,     ,     , true
-    true,     0, 4800,     ,     , false
-    true,  1000, 1000, 2000,  500, true
-    true,  1001, 1000, 2000,  500, false
-    true,     0, 1200,    0, 9000, true
-    true,     0, 1201,    0, 9000, false
-    true,     0,    0, 9000,    0, false
-    false, 9000, 4799, 9000, 9000, true
-    false,    0, 4800,    0,    0, false
-    """)
+          # sheddable, socket, elapsed, forecast wait and service, has time
+          true,  9000, 4799,     ,     , true
+          true,     0, 4800,     ,     , false
+          true,  1000, 1000, 2000,  500, true
+          true,  1001, 1000, 2000,  500, false
+          true,     0, 1200,    0, 9000, true
+          true,     0, 1201,    0, 9000, false
+          true,     0,    0, 9000,    0, false
+          false, 9000, 4799, 9000, 9000, true
+          false,    0, 4800,    0,    0, false
+          """)
   void hasTimeUntilItsDeadlineUnlessAStandingQueueWouldMakeItLate(
       boolean sheddable, long socket, long elapsed, Long wait, Long service, boolean expected) {
     var caller =

@@ -137,17 +137,16 @@ class RatisPropertiesTest {
 
   @Test
   void badValuesAreAllNamedAtOnce() {
-    assertThatThrownBy(
-            () ->
-                new RaftSettings(
-                    Duration.ofMillis(100),
-                    Duration.ofMillis(100),
-                    1.0,
-                    Duration.ZERO,
-                    1_000,
-                    1_000,
-                    -1,
-                    KeptLog.NONE))
+    assertThatThrownBy(() ->
+            new RaftSettings(
+                Duration.ofMillis(100),
+                Duration.ofMillis(100),
+                1.0,
+                Duration.ZERO,
+                1_000,
+                1_000,
+                -1,
+                KeptLog.NONE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("electionTimeoutMin must be at least 500 ms")
         .hasMessageContaining("electionTimeoutMax must be at least 1.5 times")

@@ -389,12 +389,11 @@ final class ModelGroup
         };
     log.voters()
         .all()
-        .forEach(
-            (peer, address) -> {
-              if (!peer.equals(peerId())) {
-                send(peer, address, voter -> voter.vote(ballot, this, count));
-              }
-            });
+        .forEach((peer, address) -> {
+          if (!peer.equals(peerId())) {
+            send(peer, address, voter -> voter.vote(ballot, this, count));
+          }
+        });
     count.accept(peerId());
   }
 
@@ -801,12 +800,11 @@ final class ModelGroup
     }
     return Threads.within(
             ModelLeader.TRANSFER_LIMIT, nextLeader.copy(), node.host.timer("transfer"))
-        .handle(
-            (next, late) -> {
-              if (!peerId.equals(next)) {
-                throw notReady(peerId + " did not take over");
-              }
-              return null;
-            });
+        .handle((next, late) -> {
+          if (!peerId.equals(next)) {
+            throw notReady(peerId + " did not take over");
+          }
+          return null;
+        });
   }
 }

@@ -156,13 +156,12 @@ final class ModelLeader {
       }
     }
     syncing++;
-    group.afterSync(
-        () -> {
-          syncing--;
-          if (!ended) {
-            advance();
-          }
-        });
+    group.afterSync(() -> {
+      syncing--;
+      if (!ended) {
+        advance();
+      }
+    });
   }
 
   void applied(long index, List<@Nullable CommandResult> results) {
@@ -283,13 +282,12 @@ final class ModelLeader {
       send(learner);
     }
     var unused =
-        cancellable.whenComplete(
-            (done, failure) -> {
-              // Only the end of the term stops Ratis from waiting for a learner.
-              if (!ended && next.equals(staged)) {
-                group.stepDown();
-              }
-            });
+        cancellable.whenComplete((done, failure) -> {
+          // Only the end of the term stops Ratis from waiting for a learner.
+          if (!ended && next.equals(staged)) {
+            group.stepDown();
+          }
+        });
     return cancellable;
   }
 
@@ -363,9 +361,8 @@ final class ModelLeader {
 
   List<String> successors() {
     return followers.values().stream()
-        .filter(
-            each ->
-                each.answeredWithin(Duration.ofSeconds(2)) && group.peers().contains(each.peerId))
+        .filter(each ->
+            each.answeredWithin(Duration.ofSeconds(2)) && group.peers().contains(each.peerId))
         .sorted(Comparator.comparingLong(each -> -each.matched))
         .map(each -> each.peerId)
         .toList();
@@ -404,9 +401,7 @@ final class ModelLeader {
     endChange(group.notReady("its leader has stepped down"));
     proposals
         .values()
-        .forEach(
-            proposal ->
-                proposal.fail(
-                    ProposalException.unknownOutcome("the leader has changed", null, null)));
+        .forEach(proposal ->
+            proposal.fail(ProposalException.unknownOutcome("the leader has changed", null, null)));
   }
 }

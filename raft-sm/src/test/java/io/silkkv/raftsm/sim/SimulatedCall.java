@@ -207,11 +207,10 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
           return;
         }
         context = port.context().get().withCancellation();
-        context.run(
-            () -> {
-              handler = definition.getServerCallHandler().startCall(this, headers);
-              handler.onReady();
-            });
+        context.run(() -> {
+          handler = definition.getServerCallHandler().startCall(this, headers);
+          handler.onReady();
+        });
       }
     }
 

@@ -58,13 +58,12 @@ class CheckpointTransferTest {
   }
 
   private void cutEachFileAt(long offset) {
-    world.wire(
-        chunk -> {
-          if (chunk.getOffset() >= offset) {
-            throw Status.UNAVAILABLE.withDescription("cut").asRuntimeException();
-          }
-          return chunk;
-        });
+    world.wire(chunk -> {
+      if (chunk.getOffset() >= offset) {
+        throw Status.UNAVAILABLE.withDescription("cut").asRuntimeException();
+      }
+      return chunk;
+    });
   }
 
   private void assertComplete(FileSystem files) throws IOException {
@@ -112,14 +111,13 @@ class CheckpointTransferTest {
   void brokenStreamGoesOnAtTheOffsetItReached() throws Exception {
     // No place breaks twice: a fetch gives up when it makes no progress for some attempts.
     Set<String> broken = ConcurrentHashMap.newKeySet();
-    world.wire(
-        chunk -> {
-          if (seeded.random().nextInt(3) == 0
-              && broken.add(chunk.getOffset() + " " + chunk.getCrc32C())) {
-            throw Status.UNAVAILABLE.withDescription("cut").asRuntimeException();
-          }
-          return chunk;
-        });
+    world.wire(chunk -> {
+      if (seeded.random().nextInt(3) == 0
+          && broken.add(chunk.getOffset() + " " + chunk.getCrc32C())) {
+        throw Status.UNAVAILABLE.withDescription("cut").asRuntimeException();
+      }
+      return chunk;
+    });
     fetch(target);
     assertComplete(target);
     assertThat(broken).isNotEmpty();
@@ -132,12 +130,11 @@ class CheckpointTransferTest {
   void corruptChunkIsRefusedAndAskedForAgain() throws Exception {
     // Each place once: what is sent ahead before the receiver complains must not decide the test.
     Set<String> corrupted = ConcurrentHashMap.newKeySet();
-    world.wire(
-        chunk ->
-            chunk.getOffset() % 12_288 == 0
-                    && corrupted.add(chunk.getOffset() + " " + chunk.getCrc32C())
-                ? flipped(chunk)
-                : chunk);
+    world.wire(chunk ->
+        chunk.getOffset() % 12_288 == 0
+                && corrupted.add(chunk.getOffset() + " " + chunk.getCrc32C())
+            ? flipped(chunk)
+            : chunk);
     fetch(target);
     assertComplete(target);
     assertThat(corrupted).hasSizeGreaterThan(10);
@@ -289,13 +286,12 @@ class CheckpointTransferTest {
 
   @Test
   void aDiskThatOthersFillMeanwhileGetsItsSpaceBack() throws Exception {
-    world.wire(
-        chunk -> {
-          if (chunk.getOffset() >= 40_960) {
-            world.space().set(0);
-          }
-          return chunk;
-        });
+    world.wire(chunk -> {
+      if (chunk.getOffset() >= 40_960) {
+        world.space().set(0);
+      }
+      return chunk;
+    });
     assertThatThrownBy(() -> fetch(target))
         .cause()
         .isInstanceOf(TransferException.class)

@@ -206,16 +206,15 @@ public final class ClusterChannel extends ManagedChannel {
       var unused =
           connection
               .check(next -> queries.run(() -> ask(connection, next)))
-              .whenComplete(
-                  (same, failure) -> {
-                    if (failure == null || passesUnchecked(request, failure)) {
-                      passed = true;
-                      call.apply(Addressee.headers(pin.identity()));
-                    } else {
-                      obstacle = failure;
-                      call.fail(Status.UNAVAILABLE);
-                    }
-                  });
+              .whenComplete((same, failure) -> {
+                if (failure == null || passesUnchecked(request, failure)) {
+                  passed = true;
+                  call.apply(Addressee.headers(pin.identity()));
+                } else {
+                  obstacle = failure;
+                  call.fail(Status.UNAVAILABLE);
+                }
+              });
     }
 
     private static boolean passesUnchecked(RequestInfo request, Throwable failure) {

@@ -38,13 +38,12 @@ public record ClusterPin(AtomicReference<String> id) {
   /** Checks the identity that a node reports. Returns why it is the wrong cluster, or null. */
   @Nullable String admit(ClusterIdentity found) {
     String pinned =
-        id.updateAndGet(
-            text -> {
-              ClusterIdentity known = parse(text);
-              boolean tellsMore =
-                  known == null || (known.incarnationId() == null && known.mismatch(found) == null);
-              return tellsMore ? found.toString() : text;
-            });
+        id.updateAndGet(text -> {
+          ClusterIdentity known = parse(text);
+          boolean tellsMore =
+              known == null || (known.incarnationId() == null && known.mismatch(found) == null);
+          return tellsMore ? found.toString() : text;
+        });
     ClusterIdentity own = ClusterIdentity.parse(pinned);
     String mismatch = own.mismatch(found);
     return mismatch != null && own.clusterId().equals(found.clusterId())

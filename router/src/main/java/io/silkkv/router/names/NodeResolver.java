@@ -149,11 +149,10 @@ public final class NodeResolver extends NameResolverProvider {
               .toList();
       ResolutionResult result =
           ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(groups)).build();
-      publish(
-          listener -> {
-            preferred.set(order.get(0));
-            listener.onResult(result);
-          });
+      publish(listener -> {
+        preferred.set(order.get(0));
+        listener.onResult(result);
+      });
     }
 
     @Override
@@ -165,12 +164,11 @@ public final class NodeResolver extends NameResolverProvider {
 
     private void publish(Consumer<Listener2> news) {
       args.getSynchronizationContext()
-          .execute(
-              () -> {
-                if (channel != null) {
-                  news.accept(channel);
-                }
-              });
+          .execute(() -> {
+            if (channel != null) {
+              news.accept(channel);
+            }
+          });
     }
   }
 }

@@ -297,9 +297,8 @@ final class BalanceRules {
   private boolean isAlone(Group group) {
     Set<String> set = ProjectedLayout.nodesOf(group);
     return groupsByNode.getOrDefault(group.replicas().get(0).nodeId(), List.of()).stream()
-        .noneMatch(
-            other ->
-                other.number() != group.number() && ProjectedLayout.nodesOf(other).equals(set));
+        .noneMatch(other ->
+            other.number() != group.number() && ProjectedLayout.nodesOf(other).equals(set));
   }
 
   private boolean joinNeighbour(Group group) {

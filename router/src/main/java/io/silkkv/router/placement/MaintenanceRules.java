@@ -33,10 +33,8 @@ final class MaintenanceRules {
                 (shard, from) -> target(round, shard, from),
                 round.nodes.silentFor(TargetNodes.GONE),
                 round::canFinish)
-            .orElseGet(
-                () ->
-                    Regrowing.next(
-                        map, round.nodes.reporting(node -> !node.full()), round::isHealthy));
+            .orElseGet(() ->
+                Regrowing.next(map, round.nodes.reporting(node -> !node.full()), round::isHealthy));
     for (Group before : map.groups()) {
       Group after = Objects.requireNonNull(next.group(before.number()));
       if (!after.replicas().equals(before.replicas())) {

@@ -100,10 +100,9 @@ final class ReplicationRules {
       if (held && group.staying().size() == group.replicas().size()) {
         // A held group does not grow by itself, so a withdrawal would cost it a copy for good.
         target(group, nodeId)
-            .ifPresent(
-                to ->
-                    round.movedGroup(
-                        group, nodeId, to, reason, Membership.replace(map, shardId, nodeId, to)));
+            .ifPresent(to ->
+                round.movedGroup(
+                    group, nodeId, to, reason, Membership.replace(map, shardId, nodeId, to)));
       } else {
         round.take(
             new Step.Withdraw(group.number(), nodeId, reason),
@@ -174,14 +173,13 @@ final class ReplicationRules {
     String shares = "has several replicas in zone " + nodes.zone(from);
     target(group, from)
         .filter(to -> nodes.neighbours(group, from, to) < nodes.neighbours(group, from, from))
-        .ifPresent(
-            to -> {
-              if (hasHeld(group)) {
-                note(group, shares + ", as placed by hand (silkkv placement release)");
-              } else {
-                round.moveGroup(group, from, to, "it " + shares);
-              }
-            });
+        .ifPresent(to -> {
+          if (hasHeld(group)) {
+            note(group, shares + ", as placed by hand (silkkv placement release)");
+          } else {
+            round.moveGroup(group, from, to, "it " + shares);
+          }
+        });
   }
 
   /** Empty too while the nodes of the best zones are busy: waiting is better than a worse zone. */

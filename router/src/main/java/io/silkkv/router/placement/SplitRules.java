@@ -161,10 +161,9 @@ final class SplitRules {
   private boolean lacksSpace(Shard shard, ShardStatistics statistics) {
     long shared = Math.min(statistics.bytes(), round.settings.splitBytes());
     return shard.replicas().stream()
-            .anyMatch(
-                replica ->
-                    round.nodes.reports(
-                        replica.nodeId(), node -> node.full() || node.freeBytes() < shared))
+            .anyMatch(replica ->
+                round.nodes.reports(
+                    replica.nodeId(), node -> node.full() || node.freeBytes() < shared))
         && round.nodes.candidates(shard, shared / 2).isEmpty();
   }
 
@@ -173,15 +172,14 @@ final class SplitRules {
       Shard shard, List<ByteString> sample, ToLongFunction<ByteString> smallerSide, int least) {
     List<ByteString> keys = sample.stream().filter(shard::contains).toList();
     return Stream.of(rule, KeepTogether.NONE)
-        .flatMap(
-            each ->
-                keys.stream()
-                    .map(each::cutBefore)
-                    .filter(cut -> shard.contains(cut) && !cut.equals(shard.start()))
-                    .filter(cut -> cut.size() <= Limits.MAX_KEY_BYTES)
-                    .filter(cut -> smallerSide.applyAsLong(cut) >= least)
-                    .max(Comparator.comparingLong(smallerSide))
-                    .stream())
+        .flatMap(each ->
+            keys.stream()
+                .map(each::cutBefore)
+                .filter(cut -> shard.contains(cut) && !cut.equals(shard.start()))
+                .filter(cut -> cut.size() <= Limits.MAX_KEY_BYTES)
+                .filter(cut -> smallerSide.applyAsLong(cut) >= least)
+                .max(Comparator.comparingLong(smallerSide))
+                .stream())
         .findFirst()
         // Without a key below it, a shorter cut may leave nothing on that side, again and again.
         .map(cut -> below(keys, cut) == 0 ? cut : shortened(cut, keys))

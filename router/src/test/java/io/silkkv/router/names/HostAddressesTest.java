@@ -68,15 +68,14 @@ class HostAddressesTest {
 
   @Test
   void aLookUpThatGetsNoThreadHoldsUpNoLaterOne() {
-    assertThatThrownBy(
-            () ->
-                hosts.resolve(
-                    "kv1",
-                    task -> {
-                      throw new RejectedExecutionException();
-                    },
-                    timers::add,
-                    new Heard()))
+    assertThatThrownBy(() ->
+            hosts.resolve(
+                "kv1",
+                task -> {
+                  throw new RejectedExecutionException();
+                },
+                timers::add,
+                new Heard()))
         .isInstanceOf(RejectedExecutionException.class);
     assertThat(resolvePromptly("kv1")).containsExactly("127.0.0.1");
   }

@@ -83,10 +83,9 @@ final class SimulatedData {
     long family = 1L << MEMBER_BITS;
     return range.to() - range.from() < 2 * family
         || heat.stream()
-            .anyMatch(
-                each ->
-                    each.to() - each.from() <= family
-                        && each.loadWithin(range.from(), range.to()) > 0.75 * load(shard));
+            .anyMatch(each ->
+                each.to() - each.from() <= family
+                    && each.loadWithin(range.from(), range.to()) > 0.75 * load(shard));
   }
 
   void resize(Shard shard, long bytes) {

@@ -39,11 +39,10 @@ class NodeTlsTest {
             "client authentication", nodes.issueForServersOnly("n1"),
             "unsupported curve", nodes.issue("n1", "EC", 521),
             "not the key", new Issued(nodes.issue("n1").cert(), nodes.issue("n1").key()))
-        .forEach(
-            (reason, own) ->
-                assertThatThrownBy(() -> load(own, clients))
-                    .isInstanceOf(CredentialFileException.class)
-                    .hasMessageContaining(reason));
+        .forEach((reason, own) ->
+            assertThatThrownBy(() -> load(own, clients))
+                .isInstanceOf(CredentialFileException.class)
+                .hasMessageContaining(reason));
   }
 
   @Test

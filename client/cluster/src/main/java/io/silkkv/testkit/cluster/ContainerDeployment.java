@@ -120,12 +120,11 @@ final class ContainerDeployment implements Deployment {
   public void addUsers() {
     NodeContainer first = container(plan.nodes().get(0));
     plan.users()
-        .forEach(
-            (user, permissions) -> {
-              first.runAsNode("role", "add", user);
-              permissions.forEach((prefix, permission) -> grant(first, user, permission, prefix));
-              first.runAsNode("user", "add", user, "--role", user);
-            });
+        .forEach((user, permissions) -> {
+          first.runAsNode("role", "add", user);
+          permissions.forEach((prefix, permission) -> grant(first, user, permission, prefix));
+          first.runAsNode("user", "add", user, "--role", user);
+        });
   }
 
   private static void grant(NodeContainer node, String role, String permission, String prefix) {

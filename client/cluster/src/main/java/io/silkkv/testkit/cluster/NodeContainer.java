@@ -53,11 +53,10 @@ final class NodeContainer extends PeerContainer<NodeContainer> {
   void configure(String config, Map<String, Path> files, Map<String, String> settings) {
     hasTls = files.containsKey("tls.cert");
     Map<String, String> all = new LinkedHashMap<>();
-    files.forEach(
-        (key, file) -> {
-          withCopyFileToContainer(MountableFile.forHostPath(file, READABLE), copyOf(key));
-          all.put(key, copyOf(key));
-        });
+    files.forEach((key, file) -> {
+      withCopyFileToContainer(MountableFile.forHostPath(file, READABLE), copyOf(key));
+      all.put(key, copyOf(key));
+    });
     all.putAll(settings);
     List<String> command = new ArrayList<>(List.of("node", "--config", CONFIG_FILE));
     all.forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));

@@ -64,9 +64,8 @@ abstract class PeerContainer<S extends PeerContainer<S>> extends GenericContaine
   private Ports bindings() {
     String ip = isEngineLocal() ? host() : "0.0.0.0";
     Ports ports = new Ports();
-    published.forEach(
-        (inside, outside) ->
-            ports.bind(ExposedPort.tcp(inside), Ports.Binding.bindIpAndPort(ip, outside)));
+    published.forEach((inside, outside) ->
+        ports.bind(ExposedPort.tcp(inside), Ports.Binding.bindIpAndPort(ip, outside)));
     return ports;
   }
 

@@ -48,12 +48,11 @@ record PeerNetwork(Network network, int subnet) {
   private static Network internalNetwork(String range) {
     Network network =
         Network.builder()
-            .createNetworkCmdModifier(
-                create ->
-                    create
-                        .withName("silkkv-peers-" + UUID.randomUUID())
-                        .withInternal(true)
-                        .withIpam(new Ipam().withConfig(new Ipam.Config().withSubnet(range))))
+            .createNetworkCmdModifier(create ->
+                create
+                    .withName("silkkv-peers-" + UUID.randomUUID())
+                    .withInternal(true)
+                    .withIpam(new Ipam().withConfig(new Ipam.Config().withSubnet(range))))
             .build();
     // Testcontainers creates it when it is first asked for its id.
     String unused = network.getId();

@@ -34,11 +34,8 @@ final class RelayContainer extends PeerContainer<RelayContainer> {
     }
     setCommand(command.toArray(String[]::new));
     withCopyFileToContainer(MountableFile.forHostPath(classes(), READABLE), CLASSES);
-    withCreateContainerCmdModifier(
-        create ->
-            create
-                .withEntrypoint(JAVA)
-                .withHealthcheck(new HealthCheck().withTest(List.of("NONE"))));
+    withCreateContainerCmdModifier(create ->
+        create.withEntrypoint(JAVA).withHealthcheck(new HealthCheck().withTest(List.of("NONE"))));
   }
 
   /** A node's port for clients, here and in its own container. Raft has the next one. */

@@ -39,12 +39,10 @@ class PeerNetworkTest {
   @Test
   void theLastRefusalIsReported() {
     DockerException refusal = new DockerException("permission denied", 403);
-    assertThatThrownBy(
-            () ->
-                PeerNetwork.inFirstFreeSubnet(
-                    range -> {
-                      throw refusal;
-                    }))
+    assertThatThrownBy(() ->
+            PeerNetwork.inFirstFreeSubnet(range -> {
+              throw refusal;
+            }))
         .hasMessageContaining("permission denied")
         .cause()
         .isSameAs(refusal);

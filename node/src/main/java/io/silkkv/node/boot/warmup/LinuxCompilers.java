@@ -1,13 +1,13 @@
 package io.silkkv.node.boot.warmup;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
+
 import static java.lang.foreign.ValueLayout.ADDRESS;
-import java.lang.foreign.Arena;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
 import io.silkkv.engine.io.LibcFunction;
-
-
 import io.silkkv.raftsm.runtime.Threads;
 import java.io.File;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,17 +92,22 @@ final class LinuxCompilers implements Compilers {
   }
 
   /** Thread 0 is the caller. */
-  private static long policyOf(int id) { return Calls.GET_SCHEDULER.call(id);
+  private static long policyOf(int id) {
+    return Calls.GET_SCHEDULER.call(id);
   }
 
   private static boolean schedule(int id, int policy) {
-    try (Arena arena = Arena.ofConfined()) { return Calls.SET_SCHEDULER.call(id, policy, arena.allocateFrom(JAVA_INT, 0)) == 0; }
+    try (Arena arena = Arena.ofConfined()) {
+      return Calls.SET_SCHEDULER.call(id, policy, arena.allocateFrom(JAVA_INT, 0)) == 0;
+    }
   }
 
   /** Linked at their first use, because other systems lack them. */
   private static final class Calls {
-    static final LibcFunction GET_SCHEDULER = LibcFunction.of("sched_getscheduler", JAVA_INT, JAVA_INT);
-    static final LibcFunction SET_SCHEDULER = LibcFunction.of("sched_setscheduler", JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS);
+    static final LibcFunction GET_SCHEDULER =
+        LibcFunction.of("sched_getscheduler", JAVA_INT, JAVA_INT);
+    static final LibcFunction SET_SCHEDULER =
+        LibcFunction.of("sched_setscheduler", JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS);
 
     private Calls() {}
   }

@@ -75,16 +75,14 @@ final class WarmUpCluster implements AutoCloseable {
     // A fault ends the warm-up's calls, and not the process.
     List<CompletableFuture<Void>> started =
         configs.stream()
-            .map(
-                config ->
-                    CompletableFuture.runAsync(
-                        () -> {
-                          WarmUp.Started node =
-                              starter.start(config, new FaultHandler(exitCode -> {}));
-                          nodes.add(node);
-                          var unused = node.ready().thenRun(ready::countDown);
-                        },
-                        starts))
+            .map(config ->
+                CompletableFuture.runAsync(
+                    () -> {
+                      WarmUp.Started node = starter.start(config, new FaultHandler(exitCode -> {}));
+                      nodes.add(node);
+                      var unused = node.ready().thenRun(ready::countDown);
+                    },
+                    starts))
             .toList();
     try {
       while (!ready.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {

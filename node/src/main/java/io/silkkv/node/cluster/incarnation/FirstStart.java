@@ -178,16 +178,15 @@ public final class FirstStart {
   private void decide(Map<String, CompletableFuture<Introduction>> asked) throws IOException {
     List<Introduction> answers = new ArrayList<>();
     List<String> obstacles = new ArrayList<>();
-    asked.forEach(
-        (node, answer) -> {
-          if (answer.isCompletedExceptionally()) {
-            String why = answer.handle((none, failure) -> failure.getMessage()).join();
-            obstacles.add("node " + node + " at " + own.getNodesOrThrow(node) + ": " + why);
-          } else {
-            answers.add(answer.join());
-            disagreement(answer.join()).ifPresent(obstacles::add);
-          }
-        });
+    asked.forEach((node, answer) -> {
+      if (answer.isCompletedExceptionally()) {
+        String why = answer.handle((none, failure) -> failure.getMessage()).join();
+        obstacles.add("node " + node + " at " + own.getNodesOrThrow(node) + ": " + why);
+      } else {
+        answers.add(answer.join());
+        disagreement(answer.join()).ifPresent(obstacles::add);
+      }
+    });
     List<Introduction> members = answers.stream().filter(this::hasThisCluster).toList();
     if (members.stream().map(Introduction::getFoundingId).distinct().count() == 1) {
       follow(members);

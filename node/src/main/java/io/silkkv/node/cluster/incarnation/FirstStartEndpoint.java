@@ -88,18 +88,16 @@ public final class FirstStartEndpoint implements ServerInterceptor, AutoCloseabl
     CompletableFuture<Introduction> met = new CompletableFuture<>();
     var unused =
         PeerClient.meet(other, channel, own)
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure == null && answer.getNodeId().equals(other)) {
-                    met.complete(answer);
-                    return;
-                  }
-                  if (failure == null
-                      || Addressee.isWrongNode(Status.trailersFromThrowable(failure))) {
-                    channel.enterIdle();
-                  }
-                  met.completeExceptionally(new IOException(describe(answer, failure)));
-                });
+            .whenComplete((answer, failure) -> {
+              if (failure == null && answer.getNodeId().equals(other)) {
+                met.complete(answer);
+                return;
+              }
+              if (failure == null || Addressee.isWrongNode(Status.trailersFromThrowable(failure))) {
+                channel.enterIdle();
+              }
+              met.completeExceptionally(new IOException(describe(answer, failure)));
+            });
     return met;
   }
 

@@ -140,11 +140,10 @@ public final class OwnIncarnation {
               }
             },
             disk)
-        .exceptionally(
-            failure -> {
-              await("it has failed, and tries again: " + failure.getCause());
-              return null;
-            });
+        .exceptionally(failure -> {
+          await("it has failed, and tries again: " + failure.getCause());
+          return null;
+        });
   }
 
   private void openGroups(Consumer<Set<Long>> groups) {

@@ -83,11 +83,10 @@ public final class PeerIncarnations implements IncarnationCheck {
     tooOld.keySet().retainAll(members);
     return peers
         .oldVersion(node)
-        .thenApply(
-            version -> {
-              noteVersion(node, version.orElse(null));
-              return noteIncarnation(node, theirs);
-            });
+        .thenApply(version -> {
+          noteVersion(node, version.orElse(null));
+          return noteIncarnation(node, theirs);
+        });
   }
 
   private void noteVersion(NodeInfo node, @Nullable String old) {
@@ -122,11 +121,10 @@ public final class PeerIncarnations implements IncarnationCheck {
     return nodes.stream()
         .flatMap(node -> Stream.ofNullable(tooOld.get(node.peerId())).map(old -> tooOld(node, old)))
         .findFirst()
-        .map(
-            why ->
-                why
-                    + ". Stop all older nodes first, or start this one with its old release again;"
-                    + " see docs/operate/upgrade.md");
+        .map(why ->
+            why
+                + ". Stop all older nodes first, or start this one with its old release again;"
+                + " see docs/operate/upgrade.md");
   }
 
   private boolean noteIncarnation(NodeInfo node, UUID theirs) {

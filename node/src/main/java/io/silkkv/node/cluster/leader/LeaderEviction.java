@@ -86,15 +86,14 @@ public final class LeaderEviction {
     return successors
         .handOver(
             group, (node, rank) -> rank != LeaderRank.UNFIT && suits(node.getHealth(), members))
-        .handle(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.info(
-                    "cannot transfer the leadership of group {}: {}",
-                    group.number(),
-                    failure.toString());
-              }
-              return nanoTime.getAsLong();
-            });
+        .handle((done, failure) -> {
+          if (failure != null) {
+            LOG.info(
+                "cannot transfer the leadership of group {}: {}",
+                group.number(),
+                failure.toString());
+          }
+          return nanoTime.getAsLong();
+        });
   }
 }

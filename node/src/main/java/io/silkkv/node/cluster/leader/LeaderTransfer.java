@@ -61,11 +61,10 @@ public record LeaderTransfer(ShardMapHolder maps, StatusSource peers, ControlLoo
 
   private static CompletableFuture<Boolean> handOver(
       LocalGroup group, CompletableFuture<List<String>> candidates) {
-    return candidates.thenCompose(
-        peerIds ->
-            peerIds.isEmpty()
-                ? CompletableFuture.completedFuture(false)
-                : group.handOver(peerIds).thenApply(done -> true));
+    return candidates.thenCompose(peerIds ->
+        peerIds.isEmpty()
+            ? CompletableFuture.completedFuture(false)
+            : group.handOver(peerIds).thenApply(done -> true));
   }
 
   private CompletableFuture<List<String>> answering(
@@ -88,14 +87,13 @@ public record LeaderTransfer(ShardMapHolder maps, StatusSource peers, ControlLoo
         node -> Math.max(0, LeaderRank.COLD_TIME.toMillis() - node.getUptimeMillis());
     var answers = peerIds.stream().map(peerId -> status(map, peerId)).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all ->
-                answers.stream()
-                    .map(CompletableFuture::join)
-                    .filter(node -> eligible.test(node, rank.apply(node)))
-                    .sorted(Comparator.comparing(rank).thenComparingLong(coldMillis))
-                    .map(NodeStatus::getPeerId)
-                    .toList());
+        .thenApply(all ->
+            answers.stream()
+                .map(CompletableFuture::join)
+                .filter(node -> eligible.test(node, rank.apply(node)))
+                .sorted(Comparator.comparing(rank).thenComparingLong(coldMillis))
+                .map(NodeStatus::getPeerId)
+                .toList());
   }
 
   private static boolean stays(ShardMap map, long group, String peerId) {

@@ -44,13 +44,12 @@ public final class HotKeys {
       Map<KeyCounts.Key, Long> counts, Map<KeyCounts.Key, Long> changed, int most) {
     return counts.entrySet().stream()
         .limit(most)
-        .map(
-            each ->
-                HotKey.newBuilder()
-                    .setKey(each.getKey().text())
-                    .setCount(each.getValue())
-                    .setChanges(changed.getOrDefault(each.getKey(), 0L))
-                    .build())
+        .map(each ->
+            HotKey.newBuilder()
+                .setKey(each.getKey().text())
+                .setCount(each.getValue())
+                .setChanges(changed.getOrDefault(each.getKey(), 0L))
+                .build())
         .toList();
   }
 }

@@ -69,7 +69,8 @@ final class KeyCounts {
   synchronized Map<Key, Long> take() {
     Map<Key, Long> counts = new LinkedHashMap<>();
     long least = Math.max(CHANCE_SAMPLES * stride, sketch.getMaximumError());
-    for (FrequentItemsSketch.Row<Key> row : sketch.getFrequentItems(least, ErrorType.NO_FALSE_POSITIVES)) {
+    for (FrequentItemsSketch.Row<Key> row :
+        sketch.getFrequentItems(least, ErrorType.NO_FALSE_POSITIVES)) {
       counts.put(row.getItem(), row.getEstimate());
     }
     stride = sketch.getStreamLength() / SAMPLES_PER_STRIDE / 2 | 1;

@@ -150,9 +150,8 @@ public final class MapBootstrap {
     WriteBatch batch = new WriteBatch().put(key, Slice.wrap(stored.toByteArray()));
     initialState
         .records()
-        .forEach(
-            (name, value) ->
-                batch.put(Slice.wrap(name.toByteArray()), Slice.wrap(value.toByteArray())));
+        .forEach((name, value) ->
+            batch.put(Slice.wrap(name.toByteArray()), Slice.wrap(value.toByteArray())));
     // Another founder's map may have come first.
     return loop.within(WRITE_LIMIT, meta.compareAndSet(new Condition.Absent(key), batch))
         .thenRun(this::refreshSoon);

@@ -58,10 +58,9 @@ public final class MapWriter {
 
   private CompletableFuture<ShardMap> change(UnaryOperator<ShardMap> change, int attempts) {
     return meta.readHere(KEY, executor)
-        .thenApply(
-            stored ->
-                stored.orElseThrow(
-                    () -> new IllegalStateException("the meta shard holds no shard map yet")))
+        .thenApply(stored ->
+            stored.orElseThrow(
+                () -> new IllegalStateException("the meta shard holds no shard map yet")))
         .thenComposeAsync(stored -> write(stored, change, attempts), executor);
   }
 

@@ -54,10 +54,9 @@ public record MetaStore(ReplicaDirectory replicas, MetaReader reader) {
    * @param executor for the read of the engine, which may need a file
    */
   CompletableFuture<Optional<VersionedValue>> readHere(Slice key, Executor executor) {
-    return atLeader(
-        meta ->
-            meta.readBarrier()
-                .thenApplyAsync(ready -> Optional.ofNullable(meta.engine().get(key)), executor));
+    return atLeader(meta ->
+        meta.readBarrier()
+            .thenApplyAsync(ready -> Optional.ofNullable(meta.engine().get(key)), executor));
   }
 
   /**

@@ -99,13 +99,12 @@ public final class Coordinator {
     }
     return done()
         .thenCompose(none -> round.get())
-        .whenComplete(
-            (done, failure) -> {
-              running.set(false);
-              if (failure != null) {
-                LOG.info("a round of the coordinator failed: {}", failure.toString());
-              }
-            });
+        .whenComplete((done, failure) -> {
+          running.set(false);
+          if (failure != null) {
+            LOG.info("a round of the coordinator failed: {}", failure.toString());
+          }
+        });
   }
 
   private CompletableFuture<Void> round() {
@@ -131,11 +130,10 @@ public final class Coordinator {
   private CompletableFuture<StatusSnapshot> ask(ShardMap map, List<NodeInfo> nodes) {
     hint(map);
     return StatusSnapshot.take(peers, nodes)
-        .thenApply(
-            snapshot -> {
-              answering = snapshot.statuses().keySet();
-              return snapshot;
-            });
+        .thenApply(snapshot -> {
+          answering = snapshot.statuses().keySet();
+          return snapshot;
+        });
   }
 
   /** Nodes would find the new map by themselves, but later. */
@@ -161,13 +159,12 @@ public final class Coordinator {
         placer.plan(
             OperationProgress.noted(map, snapshot), snapshot.seen(map, self, meta.getTerm()));
     return write(map, plan.next())
-        .thenCompose(
-            inForce -> {
-              if (inForce) {
-                placer.accepted(plan);
-              }
-              return inForce ? moveLeaders(plan, snapshot) : done();
-            });
+        .thenCompose(inForce -> {
+          if (inForce) {
+            placer.accepted(plan);
+          }
+          return inForce ? moveLeaders(plan, snapshot) : done();
+        });
   }
 
   /**
@@ -179,14 +176,13 @@ public final class Coordinator {
         ? CompletableFuture.completedFuture(true)
         : writer
             .change(now -> now.equals(seen) ? next : now)
-            .thenApply(
-                written -> {
-                  hint(written);
-                  if (written.equals(next)) {
-                    log(seen, next);
-                  }
-                  return written.equals(next);
-                });
+            .thenApply(written -> {
+              hint(written);
+              if (written.equals(next)) {
+                log(seen, next);
+              }
+              return written.equals(next);
+            });
   }
 
   private static void log(ShardMap before, ShardMap after) {

@@ -105,17 +105,16 @@ public final class GroupChanger {
         readMap
             .get()
             .thenCompose(found -> follow(group, term, parse(found.orElseThrow())))
-            .whenComplete(
-                (done, failure) -> {
-                  steps.remove(group.number());
-                  busy.remove(group.number());
-                  if (failure != null) {
-                    LOG.info(
-                        "group {}: not changed yet, will be tried again: {}",
-                        group.number(),
-                        String.valueOf(failure.getMessage()));
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              steps.remove(group.number());
+              busy.remove(group.number());
+              if (failure != null) {
+                LOG.info(
+                    "group {}: not changed yet, will be tried again: {}",
+                    group.number(),
+                    String.valueOf(failure.getMessage()));
+              }
+            });
   }
 
   private CompletableFuture<Void> follow(LocalGroup group, long term, ShardMap map) {
@@ -129,12 +128,11 @@ public final class GroupChanger {
       // newer one.
       return group
           .readBarrier()
-          .thenRun(
-              () -> {
-                if (mayAct(group, term, planned)) {
-                  maps.halted(group.number(), map.version());
-                }
-              });
+          .thenRun(() -> {
+            if (mayAct(group, term, planned)) {
+              maps.halted(group.number(), map.version());
+            }
+          });
     }
     Set<String> voters = group.members().voters();
     // A silent node delays the status snapshot, so it is asked only when its answer counts.
@@ -142,23 +140,21 @@ public final class GroupChanger {
     List<String> answering = group.successors();
     List<NodeInfo> asked =
         planned.staying().stream()
-            .filter(
-                r ->
-                    removal
-                        ? r.peerId().equals(peerId) || answering.contains(r.peerId())
-                        : !voters.contains(r.peerId()))
+            .filter(r ->
+                removal
+                    ? r.peerId().equals(peerId) || answering.contains(r.peerId())
+                    : !voters.contains(r.peerId()))
             .map(r -> map.node(r.nodeId()))
             .toList();
     return StatusSnapshot.take(peers, asked)
-        .thenCompose(
-            snapshot -> {
-              if (!mayAct(group, term, planned)
-                  || (removal && !canSpare(group, map, planned, snapshot))) {
-                return done();
-              }
-              String nextLearner = removal ? null : nextLearner(group, map, planned, snapshot);
-              return step(group, map, planned, nextLearner);
-            });
+        .thenCompose(snapshot -> {
+          if (!mayAct(group, term, planned)
+              || (removal && !canSpare(group, map, planned, snapshot))) {
+            return done();
+          }
+          String nextLearner = removal ? null : nextLearner(group, map, planned, snapshot);
+          return step(group, map, planned, nextLearner);
+        });
   }
 
   /** Whether a majority of the staying replicas, and each new one that is up, has all shards. */

@@ -65,20 +65,19 @@ public final class Joiner {
     }
     var unused =
         join()
-            .whenComplete(
-                (done, failure) -> {
-                  Throwable cause =
-                      failure instanceof CompletionException ? failure.getCause() : failure;
-                  if (cause instanceof IllegalArgumentException) {
-                    refused(String.valueOf(cause.getMessage()));
-                  } else {
-                    refreshMap.run();
-                    if (failure != null || !done) {
-                      LOG.info("nobody could take note of {}; asking again", self, failure);
-                    }
-                  }
-                  busy.set(false);
-                });
+            .whenComplete((done, failure) -> {
+              Throwable cause =
+                  failure instanceof CompletionException ? failure.getCause() : failure;
+              if (cause instanceof IllegalArgumentException) {
+                refused(String.valueOf(cause.getMessage()));
+              } else {
+                refreshMap.run();
+                if (failure != null || !done) {
+                  LOG.info("nobody could take note of {}; asking again", self, failure);
+                }
+              }
+              busy.set(false);
+            });
   }
 
   private CompletableFuture<Boolean> join() {

@@ -222,15 +222,14 @@ public final class ReplicaKeeper {
     askedGroups |= answer.isPresent();
     if (complete && (rounds++ % ROUNDS_PER_SWEEP == 0 || !gone.isEmpty())) {
       // Which shards a group that stays will need is in its log, which may not be applied yet.
-      storage.sweep(
-          shardId -> {
-            Shard shard = map.byId(shardId);
-            if (shard == null) {
-              return map.keeps(peerId, shardId) || !unlisted.isEmpty();
-            }
-            return unlisted.contains(shard.groupNumber())
-                || (map.keeps(peerId, shardId) && !gone.contains(shard.groupNumber()));
-          });
+      storage.sweep(shardId -> {
+        Shard shard = map.byId(shardId);
+        if (shard == null) {
+          return map.keeps(peerId, shardId) || !unlisted.isEmpty();
+        }
+        return unlisted.contains(shard.groupNumber())
+            || (map.keeps(peerId, shardId) && !gone.contains(shard.groupNumber()));
+      });
     }
   }
 

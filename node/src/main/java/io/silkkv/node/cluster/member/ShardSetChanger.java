@@ -224,15 +224,14 @@ public final class ShardSetChanger {
       var unused =
           (change instanceof ShardSetChange.Found ? trim(map, group) : completedFuture(null))
               .thenCompose(none -> group.change(map.version(), change))
-              .whenComplete(
-                  (accepted, failure) -> {
-                    underWay.remove(proposal);
-                    if (failure != null) {
-                      failed(proposal, String.valueOf(failure.getMessage()));
-                    } else if (!accepted) {
-                      refreshMap.run();
-                    }
-                  });
+              .whenComplete((accepted, failure) -> {
+                underWay.remove(proposal);
+                if (failure != null) {
+                  failed(proposal, String.valueOf(failure.getMessage()));
+                } else if (!accepted) {
+                  refreshMap.run();
+                }
+              });
     }
   }
 

@@ -36,17 +36,16 @@ public final class StatusSnapshot {
 
   private StatusSnapshot(Map<String, NodeStatus> statuses) {
     this.statuses = Collections.unmodifiableMap(new TreeMap<>(statuses));
-    statuses.forEach(
-        (nodeId, status) -> {
-          for (GroupStatus group : status.getGroupsList()) {
-            groups.computeIfAbsent(group.getNumber(), number -> new HashMap<>()).put(nodeId, group);
-            GroupStatus other = leader(group.getNumber());
-            if (group.getRole().equals("LEADER")
-                && (other == null || other.getTerm() < group.getTerm())) {
-              leaders.put(group.getNumber(), nodeId);
-            }
-          }
-        });
+    statuses.forEach((nodeId, status) -> {
+      for (GroupStatus group : status.getGroupsList()) {
+        groups.computeIfAbsent(group.getNumber(), number -> new HashMap<>()).put(nodeId, group);
+        GroupStatus other = leader(group.getNumber());
+        if (group.getRole().equals("LEADER")
+            && (other == null || other.getTerm() < group.getTerm())) {
+          leaders.put(group.getNumber(), nodeId);
+        }
+      }
+    });
   }
 
   /** Asks nodes, all at once. An answer from another peer at a node's address does not count. */
@@ -202,13 +201,10 @@ public final class StatusSnapshot {
   /** The most advanced replica of a handover's source that has released the shard, or null. */
   @Nullable GroupStatus releaser(Handover handover) {
     return groups.getOrDefault(handover.from(), Map.of()).values().stream()
-        .filter(
-            status ->
-                status.getReleasedList().stream()
-                    .anyMatch(
-                        r ->
-                            r.getShardId() == handover.shardId()
-                                && r.getHandoverId() == handover.id()))
+        .filter(status ->
+            status.getReleasedList().stream()
+                .anyMatch(r ->
+                    r.getShardId() == handover.shardId() && r.getHandoverId() == handover.id()))
         .max(Comparator.comparingLong(GroupStatus::getAppliedIndex))
         .orElse(null);
   }

@@ -124,14 +124,13 @@ public record PeerClient(NodeChannels channels) implements Peers {
             .build();
     return this.<JoinClusterResponse>ask(
             asked.nodeId(), SHORT_SECONDS, (admin, out) -> admin.joinCluster(request, out))
-        .handle(
-            (response, failure) -> {
-              ErrorDetail detail = failure == null ? null : KvErrors.fromStatus(failure);
-              if (detail != null && detail.getReason() == Reason.INVALID_ARGUMENT) {
-                throw new IllegalArgumentException(detail.getMessage(), failure);
-              }
-              return detail == null;
-            });
+        .handle((response, failure) -> {
+          ErrorDetail detail = failure == null ? null : KvErrors.fromStatus(failure);
+          if (detail != null && detail.getReason() == Reason.INVALID_ARGUMENT) {
+            throw new IllegalArgumentException(detail.getMessage(), failure);
+          }
+          return detail == null;
+        });
   }
 
   public CompletableFuture<GetShardMapResponse> shardMap(
@@ -150,13 +149,11 @@ public record PeerClient(NodeChannels channels) implements Peers {
             SHORT_SECONDS,
             (admin, out) ->
                 admin.withOption(Addressee.ANY_INCARNATION, true).getShardMap(IDENTITY_ONLY, out))
-        .thenApply(
-            answer ->
-                Optional.of(ClusterIdentity.of(answer))
-                    .filter(theirs -> theirs.clusterId().equals(channels.clusterId()))
-                    .map(
-                        theirs ->
-                            Objects.requireNonNullElse(theirs.incarnationId(), theirs.clusterId())))
+        .thenApply(answer ->
+            Optional.of(ClusterIdentity.of(answer))
+                .filter(theirs -> theirs.clusterId().equals(channels.clusterId()))
+                .map(theirs ->
+                    Objects.requireNonNullElse(theirs.incarnationId(), theirs.clusterId())))
         .exceptionally(failure -> Optional.empty());
   }
 

@@ -24,15 +24,14 @@ final class ClusterStatistics {
 
   ClusterStatistics(ShardMap map, Map<String, GetFiguresResponse> byNode) {
     this.byNode = Collections.unmodifiableMap(new TreeMap<>(byNode));
-    byNode.forEach(
-        (nodeId, statistics) -> {
-          for (ReplicaFigures replica : statistics.getReplicasList()) {
-            Shard shard = map.byId(replica.getShardId());
-            if (shard != null && shard.epoch().rangeVersion() == replica.getRangeVersion()) {
-              byShard.computeIfAbsent(shard.shardId(), id -> new HashMap<>()).put(nodeId, replica);
-            }
-          }
-        });
+    byNode.forEach((nodeId, statistics) -> {
+      for (ReplicaFigures replica : statistics.getReplicasList()) {
+        Shard shard = map.byId(replica.getShardId());
+        if (shard != null && shard.epoch().rangeVersion() == replica.getRangeVersion()) {
+          byShard.computeIfAbsent(shard.shardId(), id -> new HashMap<>()).put(nodeId, replica);
+        }
+      }
+    });
   }
 
   Map<String, GetFiguresResponse> byNode() {

@@ -206,23 +206,21 @@ public final class Placer {
   private static Map<String, NodeStatistics> nodes(
       ShardMap map, Seen seen, ClusterStatistics measurements) {
     Map<String, NodeStatistics> nodes = new HashMap<>();
-    seen.statuses.forEach(
-        (nodeId, status) ->
-            nodes.put(
-                nodeId,
-                new NodeStatistics(
-                    measurements.zone(map.node(nodeId)),
-                    status.getProcessors(),
-                    status.getReady(),
-                    status.getDisk().getFull(),
-                    Verdicts.isSlowMachine(status),
-                    Verdicts.rank(status),
-                    status.getDisk().getTotalBytes() == 0
-                        ? Long.MAX_VALUE
-                        : Math.max(
-                            0,
-                            status.getDisk().getFreeBytes()
-                                - status.getDisk().getReservedBytes()))));
+    seen.statuses.forEach((nodeId, status) ->
+        nodes.put(
+            nodeId,
+            new NodeStatistics(
+                measurements.zone(map.node(nodeId)),
+                status.getProcessors(),
+                status.getReady(),
+                status.getDisk().getFull(),
+                Verdicts.isSlowMachine(status),
+                Verdicts.rank(status),
+                status.getDisk().getTotalBytes() == 0
+                    ? Long.MAX_VALUE
+                    : Math.max(
+                        0,
+                        status.getDisk().getFreeBytes() - status.getDisk().getReservedBytes()))));
     return nodes;
   }
 }

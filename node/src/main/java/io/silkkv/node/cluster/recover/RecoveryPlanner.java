@@ -175,10 +175,8 @@ final class RecoveryPlanner {
   private List<Shard> cut(Shard old) {
     List<SurvivingCopy> near =
         copies.stream()
-            .filter(
-                source ->
-                    !isMeta(source)
-                        && old.overlaps(source.copy().getStart(), source.copy().getEnd()))
+            .filter(source ->
+                !isMeta(source) && old.overlaps(source.copy().getStart(), source.copy().getEnd()))
             .toList();
     List<ByteString> bounds =
         near.stream()

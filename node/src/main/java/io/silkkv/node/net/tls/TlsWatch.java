@@ -103,12 +103,11 @@ public final class TlsWatch implements MeterBinder {
     Gauge.builder("silkkv.tls.plaintext.connections", tls::plaintextConnections)
         .description("Open plaintext connections to the client and Raft ports during a changeover")
         .register(registry);
-    refusals.forEach(
-        (port, count) ->
-            FunctionCounter.builder("silkkv.tls.refusals", count, AtomicLong::doubleValue)
-                .description("Peers that were refused for their certificate or their lack of TLS")
-                .tag("port", label(port))
-                .register(registry));
+    refusals.forEach((port, count) ->
+        FunctionCounter.builder("silkkv.tls.refusals", count, AtomicLong::doubleValue)
+            .description("Peers that were refused for their certificate or their lack of TLS")
+            .tag("port", label(port))
+            .register(registry));
   }
 
   private double expiry(String file) {

@@ -183,13 +183,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     } else if (overdraftPending.compareAndSet(false, true)) {
       channel
           .eventLoop()
-          .execute(
-              () -> {
-                overdraftPending.set(false);
-                if (calls.overdraws(limit / 8)) {
-                  evict();
-                }
-              });
+          .execute(() -> {
+            overdraftPending.set(false);
+            if (calls.overdraws(limit / 8)) {
+              evict();
+            }
+          });
     }
   }
 

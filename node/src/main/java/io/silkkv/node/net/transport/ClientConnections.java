@@ -58,12 +58,11 @@ public final class ClientConnections {
       NettyServerBuilder server, GrpcThreads threads, List<BindableService> services) {
     ChannelFactory<? extends ServerChannel> channels =
         new ReflectiveChannelFactory<>(threads.serverChannelType());
-    server.channelFactory(
-        () -> {
-          ServerChannel listening = channels.newChannel();
-          listening.pipeline().addLast(new Acceptor(threads));
-          return listening;
-        });
+    server.channelFactory(() -> {
+      ServerChannel listening = channels.newChannel();
+      listening.pipeline().addLast(new Acceptor(threads));
+      return listening;
+    });
     server.withOption(
         ChannelOption.RECVBUF_ALLOCATOR,
         new ServerChannelRecvByteBufAllocator()

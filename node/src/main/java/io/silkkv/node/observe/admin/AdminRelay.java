@@ -92,15 +92,14 @@ public final class AdminRelay implements ServerInterceptor {
                 (channel, answer) ->
                     ClientCalls.asyncUnaryCall(
                         channel.newCall(method, CallOptions.DEFAULT), request, answer))
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure == null) {
-                    out.onNext(answer);
-                    out.onCompleted();
-                  } else {
-                    out.onError(explain(target, failure));
-                  }
-                });
+            .whenComplete((answer, failure) -> {
+              if (failure == null) {
+                out.onNext(answer);
+                out.onCompleted();
+              } else {
+                out.onError(explain(target, failure));
+              }
+            });
   }
 
   private Throwable explain(String target, Throwable failure) {

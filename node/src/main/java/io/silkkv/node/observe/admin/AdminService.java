@@ -325,12 +325,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             + ": it does not answer or has no vote yet";
     return successors
         .handOver(replica.group(), target.peerId())
-        .thenAccept(
-            taken -> {
-              if (!taken) {
-                throw KvErrors.toStatus(KvErrors.refused(Reason.UNAVAILABLE, why));
-              }
-            });
+        .thenAccept(taken -> {
+          if (!taken) {
+            throw KvErrors.toStatus(KvErrors.refused(Reason.UNAVAILABLE, why));
+          }
+        });
   }
 
   /** Raft keeps the leadership where it is while the voters change. */
@@ -376,15 +375,14 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     // With a handler, what is sent to a client that went away is dropped instead of thrown.
     ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
     var unused =
-        work.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                out.onNext(response);
-                out.onCompleted();
-              } else {
-                out.onError(KvErrors.toStatus(failed(CallErrors.unwrap(failure), what)));
-              }
-            });
+        work.whenComplete((done, failure) -> {
+          if (failure == null) {
+            out.onNext(response);
+            out.onCompleted();
+          } else {
+            out.onError(KvErrors.toStatus(failed(CallErrors.unwrap(failure), what)));
+          }
+        });
   }
 
   private static ErrorDetail failed(Throwable failure, String what) {

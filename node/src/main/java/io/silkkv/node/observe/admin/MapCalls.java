@@ -75,18 +75,17 @@ final class MapCalls {
     }
     Context call = Context.current();
     try {
-      largeAnswers.execute(
-          () -> {
-            placesForMaps.release();
-            try {
-              if (!call.isCancelled()) {
-                sendMap(request, map, out);
-              }
-            } catch (RuntimeException failure) {
-              LOG.warn("cannot send the shard map", failure);
-              out.onError(failure);
-            }
-          });
+      largeAnswers.execute(() -> {
+        placesForMaps.release();
+        try {
+          if (!call.isCancelled()) {
+            sendMap(request, map, out);
+          }
+        } catch (RuntimeException failure) {
+          LOG.warn("cannot send the shard map", failure);
+          out.onError(failure);
+        }
+      });
     } catch (RejectedExecutionException stopping) {
       out.onError(KvErrors.toStatus(CallErrors.shuttingDown(nodeId)));
     }

@@ -140,13 +140,11 @@ final class MembershipCalls {
               }
               return next;
             })
-        .whenComplete(
-            (map, failure) -> {
-              if (failure != null
-                  && CallErrors.unwrap(failure) instanceof IllegalArgumentException e) {
-                logRefusedJoin(String.valueOf(e.getMessage()));
-              }
-            });
+        .whenComplete((map, failure) -> {
+          if (failure != null && CallErrors.unwrap(failure) instanceof IllegalArgumentException e) {
+            logRefusedJoin(String.valueOf(e.getMessage()));
+          }
+        });
   }
 
   private void logRefusedJoin(String why) {
@@ -184,15 +182,14 @@ final class MembershipCalls {
   <T, R> void answer(
       String what, CompletableFuture<T> change, StreamObserver<R> out, Function<T, R> answer) {
     var unused =
-        change.whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                out.onNext(answer.apply(result));
-                out.onCompleted();
-              } else {
-                out.onError(KvErrors.toStatus(explain(what, CallErrors.unwrap(failure))));
-              }
-            });
+        change.whenComplete((result, failure) -> {
+          if (failure == null) {
+            out.onNext(answer.apply(result));
+            out.onCompleted();
+          } else {
+            out.onError(KvErrors.toStatus(explain(what, CallErrors.unwrap(failure))));
+          }
+        });
   }
 
   private ErrorDetail explain(String what, Throwable failure) {

@@ -65,19 +65,17 @@ public final class PlacementService extends PlacementGrpc.PlacementImplBase {
       ExplainPlacementRequest request, StreamObserver<PlacementReport> out) {
     var unused =
         explain(request)
-            .whenComplete(
-                (report, failure) -> {
-                  if (failure == null) {
-                    out.onNext(report);
-                    out.onCompleted();
-                  } else {
-                    out.onError(
-                        KvErrors.toStatus(
-                            KvErrors.refused(
-                                Reason.NO_LEADER,
-                                "no coordinator answers now; see 'silkkv status'")));
-                  }
-                });
+            .whenComplete((report, failure) -> {
+              if (failure == null) {
+                out.onNext(report);
+                out.onCompleted();
+              } else {
+                out.onError(
+                    KvErrors.toStatus(
+                        KvErrors.refused(
+                            Reason.NO_LEADER, "no coordinator answers now; see 'silkkv status'")));
+              }
+            });
   }
 
   private CompletableFuture<PlacementReport> explain(ExplainPlacementRequest request) {
@@ -137,14 +135,13 @@ public final class PlacementService extends PlacementGrpc.PlacementImplBase {
   public void changeSettings(
       ChangeSettingsRequest request, StreamObserver<ChangeSettingsResponse> out) {
     membership.answer(
-        membership.change(
-            map -> {
-              ClusterSettings now = new ClusterSettings(map.policy().settings());
-              ClusterSettings next = now.commanded(request.getValuesMap());
-              return next.equals(now) || !(request.getAcceptLosses() || now.losses(next).isEmpty())
-                  ? map
-                  : map.withPolicy(next.storedIn(map.policy()));
-            }),
+        membership.change(map -> {
+          ClusterSettings now = new ClusterSettings(map.policy().settings());
+          ClusterSettings next = now.commanded(request.getValuesMap());
+          return next.equals(now) || !(request.getAcceptLosses() || now.losses(next).isEmpty())
+              ? map
+              : map.withPolicy(next.storedIn(map.policy()));
+        }),
         out,
         map -> {
           ClusterSettings now = new ClusterSettings(map.policy().settings());

@@ -123,11 +123,10 @@ public final class ClusterConsole implements ConsoleData {
 
     Map<String, Reading<NodeStatus>> statuses = new TreeMap<>();
     Map<String, Reading<Inquiry.Answer>> recordings = new TreeMap<>();
-    polled.forEach(
-        (id, node) -> {
-          statuses.put(id, node.status.reading(interval));
-          recordings.put(id, node.recent.reading(interval));
-        });
+    polled.forEach((id, node) -> {
+      statuses.put(id, node.status.reading(interval));
+      recordings.put(id, node.recent.reading(interval));
+    });
     Reading<PlacementReport> placement = plan.reading(interval);
     ConsoleView.Builder view =
         Overview.of(self, map, statuses, recordings, sources.sightings())
@@ -155,10 +154,9 @@ public final class ClusterConsole implements ConsoleData {
     long sent = clock.millis();
     return sources
         .recent(nodeId, ConsoleSeries.wanted().setFromMillisAgo(LIVE.toMillis()).build())
-        .thenApply(
-            found ->
-                new Inquiry.Answer(
-                    found, Math.min(clock.millis(), Math.max(sent, found.getNowMillis()))));
+        .thenApply(found ->
+            new Inquiry.Answer(
+                found, Math.min(clock.millis(), Math.max(sent, found.getNowMillis()))));
   }
 
   /** A silent node's last answer still tells of the time before it. */

@@ -101,13 +101,12 @@ final class ConsoleSeries {
     recording(node).getIntervalsList().forEach(interval -> missing.remove(span(interval)));
     return missing.asRanges().stream()
         .filter(gap -> gap.upperEndpoint() - gap.lowerEndpoint() > SLACK_MILLIS)
-        .map(
-            gap ->
-                Absence.newBuilder()
-                    .setNodeId(node)
-                    .setFromMillis(gap.lowerEndpoint())
-                    .setToMillis(gap.upperEndpoint())
-                    .build())
+        .map(gap ->
+            Absence.newBuilder()
+                .setNodeId(node)
+                .setFromMillis(gap.lowerEndpoint())
+                .setToMillis(gap.upperEndpoint())
+                .build())
         .toList();
   }
 
@@ -119,13 +118,12 @@ final class ConsoleSeries {
   /** Adds the events and the slowest calls. */
   void addLogs(ConsoleHistory.Builder history) {
     List<ConsoleEvent> events = new ArrayList<>();
-    recordings.forEach(
-        (node, recording) ->
-            recording.getEventsList().stream()
-                .filter(event -> event.getUnixMillis() >= fromMillis)
-                .filter(event -> event.getUnixMillis() <= toMillis)
-                .map(event -> ConsoleEvent.newBuilder().setNodeId(node).setEvent(event).build())
-                .forEach(events::add));
+    recordings.forEach((node, recording) ->
+        recording.getEventsList().stream()
+            .filter(event -> event.getUnixMillis() >= fromMillis)
+            .filter(event -> event.getUnixMillis() <= toMillis)
+            .map(event -> ConsoleEvent.newBuilder().setNodeId(node).setEvent(event).build())
+            .forEach(events::add));
     once(events).stream()
         .sorted(Comparator.comparingLong(each -> -each.getEvent().getUnixMillis()))
         .limit(EVENTS)

@@ -134,20 +134,19 @@ final class Overview {
   private static Map<Long, String> leaders(Map<String, Reading<NodeStatus>> readings) {
     Map<Long, String> leaders = new HashMap<>();
     Map<Long, Long> terms = new HashMap<>();
-    readings.forEach(
-        (nodeId, reading) -> {
-          NodeStatus status = reading.value();
-          if (status == null || !reading.current()) {
-            return;
-          }
-          for (GroupStatus group : status.getGroupsList()) {
-            if (group.getRole().equals("LEADER")
-                && group.getTerm() >= terms.getOrDefault(group.getNumber(), 0L)) {
-              terms.put(group.getNumber(), group.getTerm());
-              leaders.put(group.getNumber(), nodeId);
-            }
-          }
-        });
+    readings.forEach((nodeId, reading) -> {
+      NodeStatus status = reading.value();
+      if (status == null || !reading.current()) {
+        return;
+      }
+      for (GroupStatus group : status.getGroupsList()) {
+        if (group.getRole().equals("LEADER")
+            && group.getTerm() >= terms.getOrDefault(group.getNumber(), 0L)) {
+          terms.put(group.getNumber(), group.getTerm());
+          leaders.put(group.getNumber(), nodeId);
+        }
+      }
+    });
     return leaders;
   }
 

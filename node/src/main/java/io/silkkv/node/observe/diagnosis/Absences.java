@@ -99,14 +99,12 @@ final class Absences {
       }
     }
     RangeSet<Long> silence = TreeRangeSet.create();
-    alive.forEach(
-        (time, answers) -> {
-          if (!answers) {
-            silence.add(
-                Range.closedOpen(
-                    time, Objects.requireNonNullElse(alive.higherKey(time), endMillis)));
-          }
-        });
+    alive.forEach((time, answers) -> {
+      if (!answers) {
+        silence.add(
+            Range.closedOpen(time, Objects.requireNonNullElse(alive.higherKey(time), endMillis)));
+      }
+    });
     return silence;
   }
 
@@ -127,15 +125,13 @@ final class Absences {
   /** Those that overlap a span. One whose ends are not known is cut to it. */
   List<Absence> during(Range<Long> span) {
     return all.stream()
-        .filter(
-            each ->
-                each.getToMillis() > span.lowerEndpoint()
-                    && each.getFromMillis() < span.upperEndpoint())
-        .map(
-            each ->
-                isRestart(each)
-                    ? each
-                    : of(each.getNodeId(), each.getKind(), span(each).intersection(span)))
+        .filter(each ->
+            each.getToMillis() > span.lowerEndpoint()
+                && each.getFromMillis() < span.upperEndpoint())
+        .map(each ->
+            isRestart(each)
+                ? each
+                : of(each.getNodeId(), each.getKind(), span(each).intersection(span)))
         .toList();
   }
 

@@ -105,9 +105,8 @@ record CauseVotes(List<Symptoms> symptoms, List<Vote> votes) {
   /** The heaviest group first. */
   private static List<List<Vote>> grouped(List<Vote> votes, Function<Suspect, Object> by) {
     Map<Object, List<Vote>> groups = new LinkedHashMap<>();
-    votes.forEach(
-        vote ->
-            groups.computeIfAbsent(by.apply(vote.suspect()), first -> new ArrayList<>()).add(vote));
+    votes.forEach(vote ->
+        groups.computeIfAbsent(by.apply(vote.suspect()), first -> new ArrayList<>()).add(vote));
     return groups.values().stream()
         .sorted(Comparator.comparingDouble(CauseVotes::seconds).reversed())
         .toList();

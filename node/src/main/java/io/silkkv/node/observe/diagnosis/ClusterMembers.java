@@ -19,13 +19,12 @@ public record ClusterMembers(
     return new ClusterMembers(
         map.nodes().stream().map(NodeInfo::nodeId).toList(),
         map.shards().stream()
-            .map(
-                shard ->
-                    shard.replicas().stream()
-                        .filter(replica -> replica.role() != ReplicaRef.Role.LEARNER)
-                        .map(ReplicaRef::nodeId)
-                        .sorted()
-                        .toList())
+            .map(shard ->
+                shard.replicas().stream()
+                    .filter(replica -> replica.role() != ReplicaRef.Role.LEARNER)
+                    .map(ReplicaRef::nodeId)
+                    .sorted()
+                    .toList())
             .distinct()
             .toList(),
         map.nodes().stream().collect(Collectors.toMap(NodeInfo::nodeId, NodeInfo::address)));

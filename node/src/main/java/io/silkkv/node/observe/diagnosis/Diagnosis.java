@@ -130,11 +130,10 @@ final class Diagnosis {
   private boolean isEcho(Symptoms symptoms) {
     return symptoms.share(Stage.FORWARD) > 0.5
         && stretch.symptoms().stream()
-            .anyMatch(
-                other ->
-                    other.share(Stage.FORWARD) <= 0.5
-                        && Intervals.start(other.interval()) < symptoms.interval().getEndMillis()
-                        && Intervals.start(symptoms.interval()) < other.interval().getEndMillis());
+            .anyMatch(other ->
+                other.share(Stage.FORWARD) <= 0.5
+                    && Intervals.start(other.interval()) < symptoms.interval().getEndMillis()
+                    && Intervals.start(symptoms.interval()) < other.interval().getEndMillis());
   }
 
   /** The best suspect, and other followers with the same fault: one alone holds no write up. */

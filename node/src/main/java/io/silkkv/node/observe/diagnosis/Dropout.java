@@ -94,14 +94,12 @@ record Dropout(String node, Range<Long> span, State state, @Nullable String obse
       }
     }
     List<Dropout> cuts = new ArrayList<>();
-    silent.forEach(
-        (node, spans) ->
-            spans.asRanges().stream()
-                .filter(
-                    span ->
-                        past.during(observer, span.lowerEndpoint(), span.upperEndpoint()).stream()
-                            .anyMatch(each -> each.getLeaderless() > 0))
-                .forEach(span -> cuts.add(new Dropout(node, span, State.CUT_OFF, observer))));
+    silent.forEach((node, spans) ->
+        spans.asRanges().stream()
+            .filter(span ->
+                past.during(observer, span.lowerEndpoint(), span.upperEndpoint()).stream()
+                    .anyMatch(each -> each.getLeaderless() > 0))
+            .forEach(span -> cuts.add(new Dropout(node, span, State.CUT_OFF, observer))));
     return cuts;
   }
 

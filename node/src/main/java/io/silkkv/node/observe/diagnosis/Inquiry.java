@@ -155,11 +155,10 @@ public final class Inquiry {
   private WhyReport.Builder coverage(
       Map<String, Recording> overview, Absences absences, List<Outage> outages, Range<Long> asked) {
     List<Absence> during = new ArrayList<>(absences.during(asked));
-    overview.forEach(
-        (node, recording) -> {
-          long began = beganMillis(recording);
-          during.removeIf(each -> each.getNodeId().equals(node) && each.getToMillis() <= began);
-        });
+    overview.forEach((node, recording) -> {
+      long began = beganMillis(recording);
+      during.removeIf(each -> each.getNodeId().equals(node) && each.getToMillis() <= began);
+    });
     WhyReport.Builder report =
         WhyReport.newBuilder()
             .setComplete(failures.isEmpty() && during.stream().allMatch(Absences::isRestart));
@@ -306,10 +305,9 @@ public final class Inquiry {
   /** The slowest calls in recordings that have been read. */
   public static List<SlowCallLine> slowest(Map<String, Recording> recordings, int calls) {
     return recordings.entrySet().stream()
-        .flatMap(
-            node ->
-                node.getValue().getSlowCallsList().stream()
-                    .map(call -> call.toBuilder().setNodeId(node.getKey()).build()))
+        .flatMap(node ->
+            node.getValue().getSlowCallsList().stream()
+                .map(call -> call.toBuilder().setNodeId(node.getKey()).build()))
         .sorted(Comparator.comparingLong(SlowCallLine::getTotalMicros).reversed())
         .limit(calls)
         .sorted(Comparator.comparingLong(SlowCallLine::getUnixMillis))
@@ -337,14 +335,13 @@ public final class Inquiry {
       }
     }
     Map<String, Recording> recordings = new TreeMap<>();
-    answers.forEach(
-        (node, answer) -> {
-          try {
-            recordings.put(node, onOwnClock(node, answer.join(), fromMillis, toMillis));
-          } catch (CompletionException e) {
-            failures.put(node, e.getCause() == null ? e : e.getCause());
-          }
-        });
+    answers.forEach((node, answer) -> {
+      try {
+        recordings.put(node, onOwnClock(node, answer.join(), fromMillis, toMillis));
+      } catch (CompletionException e) {
+        failures.put(node, e.getCause() == null ? e : e.getCause());
+      }
+    });
     return recordings;
   }
 
@@ -374,29 +371,27 @@ public final class Inquiry {
   /** What the answers so far have lacked, for people. */
   public List<String> notes() {
     List<String> notes = new ArrayList<>();
-    failures.forEach(
-        (node, failure) ->
-            notes.add(
-                "node "
-                    + node
-                    + " does not answer at "
-                    + members.addresses().getOrDefault(node, "its address")
-                    + " ("
-                    + CallFailures.describe(failure)
-                    + "), so its recording is missing"));
+    failures.forEach((node, failure) ->
+        notes.add(
+            "node "
+                + node
+                + " does not answer at "
+                + members.addresses().getOrDefault(node, "its address")
+                + " ("
+                + CallFailures.describe(failure)
+                + "), so its recording is missing"));
     gaps.forEach((node, gap) -> notes.add("node " + node + ": " + gap));
-    offsets.forEach(
-        (node, offset) -> {
-          if (Math.abs(offset) >= CLOCK_MILLIS) {
-            notes.add(
-                "the clock of node "
-                    + node
-                    + " is "
-                    + Math.abs(offset) / 1000
-                    + (offset > 0 ? " s behind" : " s ahead")
-                    + "; its times are corrected");
-          }
-        });
+    offsets.forEach((node, offset) -> {
+      if (Math.abs(offset) >= CLOCK_MILLIS) {
+        notes.add(
+            "the clock of node "
+                + node
+                + " is "
+                + Math.abs(offset) / 1000
+                + (offset > 0 ? " s behind" : " s ahead")
+                + "; its times are corrected");
+      }
+    });
     return notes;
   }
 }

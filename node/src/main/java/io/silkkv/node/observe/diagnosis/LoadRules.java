@@ -108,17 +108,16 @@ final class LoadRules {
     }
     return rise(symptoms)
         .filter(Rise::isHeavy)
-        .map(
-            rise -> {
-              double unrelated =
-                  symptoms.share(Stage.LEADER, Stage.MOVE, Stage.LOCK)
-                      + (rise.writes() ? 0 : symptoms.share(Stage.LOG_SYNC, Stage.REPLICATION));
-              return new Suspect(
-                  Cause.HEAVY_CLIENT,
-                  symptoms.node(),
-                  Math.min(Suspect.CERTAIN, 1.5 * (1 - unrelated)),
-                  rise.evidence());
-            });
+        .map(rise -> {
+          double unrelated =
+              symptoms.share(Stage.LEADER, Stage.MOVE, Stage.LOCK)
+                  + (rise.writes() ? 0 : symptoms.share(Stage.LOG_SYNC, Stage.REPLICATION));
+          return new Suspect(
+              Cause.HEAVY_CLIENT,
+              symptoms.node(),
+              Math.min(Suspect.CERTAIN, 1.5 * (1 - unrelated)),
+              rise.evidence());
+        });
   }
 
   /** Whether they are enough for their rise to mean anything. The first ones meet cold code. */

@@ -73,9 +73,8 @@ record Outage(Range<Long> span, Finding cause) {
   /** The groups in which no voter could reach a majority. */
   private static List<List<String>> lost(ClusterMembers members, List<Dropout> dropouts) {
     return members.groups().stream()
-        .filter(
-            voters ->
-                voters.stream().allMatch(one -> 2 * votes(one, voters, dropouts) <= voters.size()))
+        .filter(voters ->
+            voters.stream().allMatch(one -> 2 * votes(one, voters, dropouts) <= voters.size()))
         .toList();
   }
 
@@ -89,11 +88,10 @@ record Outage(Range<Long> span, Finding cause) {
   private static boolean hasWrites(RecordedPast past, Range<Long> span) {
     return 2
             * past.during(span.lowerEndpoint(), span.upperEndpoint()).stream()
-                .filter(
-                    each ->
-                        span.encloses(Intervals.span(each))
-                            && Intervals.standstill(each) == 0
-                            && each.getWrites() > each.getFailures())
+                .filter(each ->
+                    span.encloses(Intervals.span(each))
+                        && Intervals.standstill(each) == 0
+                        && each.getWrites() > each.getFailures())
                 .mapToLong(Interval::getMillis)
                 .sum()
         > Intervals.length(span);
@@ -133,12 +131,11 @@ record Outage(Range<Long> span, Finding cause) {
       byState.computeIfAbsent(state, first -> new ArrayList<>()).add(voter);
     }
     List<String> parts = new ArrayList<>();
-    byState.forEach(
-        (state, nodes) -> {
-          boolean one = nodes.size() == 1;
-          String who = byState.size() > 1 ? String.join(", ", nodes) : one ? "it" : "they";
-          parts.add(who + (one ? " was " : " were ") + state);
-        });
+    byState.forEach((state, nodes) -> {
+      boolean one = nodes.size() == 1;
+      String who = byState.size() > 1 ? String.join(", ", nodes) : one ? "it" : "they";
+      parts.add(who + (one ? " was " : " were ") + state);
+    });
     return String.join(" and ", parts);
   }
 

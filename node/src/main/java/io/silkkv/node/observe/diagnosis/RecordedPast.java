@@ -32,16 +32,14 @@ final class RecordedPast {
 
   RecordedPast(Map<String, Recording> recordings) {
     new TreeMap<>(recordings)
-        .forEach(
-            (node, recording) -> {
-              intervals.put(node, byEnd(recording.getIntervalsList()));
-              for (Event event : recording.getEventsList()) {
-                events
-                    .computeIfAbsent(event.getUnixMillis(), time -> new ArrayList<>())
-                    .add(
-                        new Reported(node, RecordedEvents.withNodeIds(event, recordings.keySet())));
-              }
-            });
+        .forEach((node, recording) -> {
+          intervals.put(node, byEnd(recording.getIntervalsList()));
+          for (Event event : recording.getEventsList()) {
+            events
+                .computeIfAbsent(event.getUnixMillis(), time -> new ArrayList<>())
+                .add(new Reported(node, RecordedEvents.withNodeIds(event, recordings.keySet())));
+          }
+        });
   }
 
   /**
@@ -77,9 +75,8 @@ final class RecordedPast {
   /** Of every interval of every node. */
   Stream<Symptoms> symptoms() {
     return intervals.entrySet().stream()
-        .flatMap(
-            node ->
-                node.getValue().values().stream().map(each -> new Symptoms(node.getKey(), each)));
+        .flatMap(node ->
+            node.getValue().values().stream().map(each -> new Symptoms(node.getKey(), each)));
   }
 
   /** A node's intervals that overlap a period of time, in order. */

@@ -42,10 +42,9 @@ public final class RecordingClient implements Inquiry.Source {
     long askedMillis = clock.millis();
     return offsets
         .computeIfAbsent(node, this::offset)
-        .thenCompose(
-            offset ->
-                ask(node, later(request, clock.millis() - askedMillis))
-                    .thenApply(found -> new Answer(found, found.getNowMillis() + offset)));
+        .thenCompose(offset ->
+            ask(node, later(request, clock.millis() - askedMillis))
+                .thenApply(found -> new Answer(found, found.getNowMillis() + offset)));
   }
 
   private static GetRecordingRequest later(GetRecordingRequest request, long millis) {
@@ -59,12 +58,11 @@ public final class RecordingClient implements Inquiry.Source {
   private CompletableFuture<Long> offset(String node) {
     GetRecordingRequest nothing = GetRecordingRequest.getDefaultInstance();
     return ask(node, nothing)
-        .thenCompose(
-            first -> {
-              long sent = clock.millis();
-              return ask(node, nothing)
-                  .thenApply(second -> (sent + clock.millis()) / 2 - second.getNowMillis());
-            });
+        .thenCompose(first -> {
+          long sent = clock.millis();
+          return ask(node, nothing)
+              .thenApply(second -> (sent + clock.millis()) / 2 - second.getNowMillis());
+        });
   }
 
   private CompletableFuture<Recording> ask(String node, GetRecordingRequest request) {

@@ -73,15 +73,14 @@ final class ResourceRules {
 
   static List<Suspect> suspects(RecordedPast past, SymptomRun stretch, Symptoms symptoms) {
     ResourceRules rules = new ResourceRules(past, stretch, symptoms);
-    rules.measured.forEach(
-        (node, statistics) -> {
-          if (node.equals(symptoms.node())) {
-            rules.suspectOwn(node, statistics);
-          } else {
-            rules.suspectOther(node, statistics);
-          }
-          rules.suspectLinks(node, statistics);
-        });
+    rules.measured.forEach((node, statistics) -> {
+      if (node.equals(symptoms.node())) {
+        rules.suspectOwn(node, statistics);
+      } else {
+        rules.suspectOther(node, statistics);
+      }
+      rules.suspectLinks(node, statistics);
+    });
     rules.suspectLag();
     return rules.suspects;
   }
@@ -94,16 +93,13 @@ final class ResourceRules {
                 each -> !each.getKey().equals(symptoms.node()) && each.getValue().getApplyLag() > 0)
             .count();
     double paced = followers > 1 ? symptoms.share(Stage.BATCH) : 0;
-    measured.forEach(
-        (node, statistics) ->
-            add(
-                Cause.REPLICA_LAG,
-                node,
-                explains(statistics.getApplyLag())
-                    * (node.equals(symptoms.node()) ? symptoms.share(Stage.LEADER) : paced),
-                "committed entries waited up to "
-                    + time(statistics.getApplyLag())
-                    + " to be applied"));
+    measured.forEach((node, statistics) ->
+        add(
+            Cause.REPLICA_LAG,
+            node,
+            explains(statistics.getApplyLag())
+                * (node.equals(symptoms.node()) ? symptoms.share(Stage.LEADER) : paced),
+            "committed entries waited up to " + time(statistics.getApplyLag()) + " to be applied"));
   }
 
   private void suspectOwn(String node, Interval statistics) {
@@ -249,10 +245,9 @@ final class ResourceRules {
    */
   private boolean isSlowByItself(String node, Interval statistics) {
     return past.during(node, stretch.fromMillis(), stretch.toMillis()).stream()
-            .filter(
-                each ->
-                    each.getBackgroundRate() < statistics.getBackgroundRate() / 10
-                        && diskDelay(each) > diskDelay(statistics) / 2)
+            .filter(each ->
+                each.getBackgroundRate() < statistics.getBackgroundRate() / 10
+                    && diskDelay(each) > diskDelay(statistics) / 2)
             .count()
         >= 2;
   }

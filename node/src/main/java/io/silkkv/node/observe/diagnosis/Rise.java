@@ -50,15 +50,12 @@ record Rise(ClientLoad load, double seconds, double bytesBefore) {
     double seconds = (double) millis / 1e3;
     double least = Math.max(MIN_WORK, usual(before, Interval::getWork));
     return Clients.heaviest(during).stream()
-        .filter(
-            load ->
-                (double) load.getWork() / seconds
-                    >= least + usual(before, each -> rate(each, load, ClientLoad::getWork)))
+        .filter(load ->
+            (double) load.getWork() / seconds
+                >= least + usual(before, each -> rate(each, load, ClientLoad::getWork)))
         .findFirst()
-        .map(
-            load ->
-                new Rise(
-                    load, seconds, usual(before, each -> rate(each, load, ClientLoad::getBytes))));
+        .map(load ->
+            new Rise(load, seconds, usual(before, each -> rate(each, load, ClientLoad::getBytes))));
   }
 
   /**
@@ -68,12 +65,11 @@ record Rise(ClientLoad load, double seconds, double bytesBefore) {
   static double usual(List<List<Interval>> nodes, ToDoubleFunction<Interval> rate) {
     int moments = nodes.stream().mapToInt(List::size).max().orElse(0);
     return IntStream.range(0, moments)
-        .mapToDouble(
-            at ->
-                nodes.stream()
-                    .filter(own -> !own.isEmpty())
-                    .mapToDouble(own -> rate.applyAsDouble(own.get(at * own.size() / moments)))
-                    .sum())
+        .mapToDouble(at ->
+            nodes.stream()
+                .filter(own -> !own.isEmpty())
+                .mapToDouble(own -> rate.applyAsDouble(own.get(at * own.size() / moments)))
+                .sum())
         .sorted()
         .skip(moments / 3)
         .findFirst()

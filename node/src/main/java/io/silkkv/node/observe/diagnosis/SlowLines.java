@@ -27,12 +27,11 @@ public final class SlowLines {
   public static Map<String, Double> stages(String line) {
     Map<String, Double> stages = new LinkedHashMap<>();
     fields(line)
-        .forEach(
-            (name, value) -> {
-              if (name.endsWith(UNIT) && !name.equals(TOTAL) && MILLIS.matcher(value).matches()) {
-                stages.put(name.substring(0, name.length() - UNIT.length()), Double.valueOf(value));
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.endsWith(UNIT) && !name.equals(TOTAL) && MILLIS.matcher(value).matches()) {
+            stages.put(name.substring(0, name.length() - UNIT.length()), Double.valueOf(value));
+          }
+        });
     return stages;
   }
 }

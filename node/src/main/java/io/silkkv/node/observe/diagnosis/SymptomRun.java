@@ -41,9 +41,8 @@ record SymptomRun(long fromMillis, long toMillis, List<Symptoms> symptoms) {
   /** The seconds that it has cost clients, roughly. */
   double cost() {
     return symptoms.stream()
-        .mapToDouble(
-            each ->
-                each.delayCost() + each.stallCost() + each.hotKey().map(Symptoms::cost).orElse(0.0))
+        .mapToDouble(each ->
+            each.delayCost() + each.stallCost() + each.hotKey().map(Symptoms::cost).orElse(0.0))
         .sum();
   }
 }

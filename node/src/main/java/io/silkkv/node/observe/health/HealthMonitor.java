@@ -179,9 +179,8 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     var unused =
         peers
             .delays(neighbour, request)
-            .whenComplete(
-                (answer, failure) ->
-                    roundTrips.add(neighbour, nanoTime.getAsLong() - sent, failure == null))
+            .whenComplete((answer, failure) ->
+                roundTrips.add(neighbour, nanoTime.getAsLong() - sent, failure == null))
             .thenAcceptAsync(
                 answer ->
                     judge.heard(

@@ -38,11 +38,10 @@ public final class RoundTrips {
   /** Those since the last call: first the unanswered, and then the slowest. */
   public synchronized List<Probes> take() {
     List<Probes> probes = new ArrayList<>();
-    nanos.forEach(
-        (neighbour, all) ->
-            probes.add(
-                new Probes(
-                    neighbour, (float) (all.getAverage() / 1e9), answering.contains(neighbour))));
+    nanos.forEach((neighbour, all) ->
+        probes.add(
+            new Probes(
+                neighbour, (float) (all.getAverage() / 1e9), answering.contains(neighbour))));
     probes.sort(
         Comparator.comparing(Probes::answered)
             .thenComparing(Probes::seconds, Comparator.reverseOrder()));

@@ -118,17 +118,16 @@ final class WriteRefusals {
    */
   void add(Map<Long, State> states, List<DelayReport> neighbours) {
     groups.keySet().retainAll(states.keySet());
-    states.forEach(
-        (group, state) -> {
-          History history = groups.computeIfAbsent(group, any -> new History());
-          history.add(state);
-          history.blamed =
-              history.isOwnFault(
-                  neighbours.stream()
-                      .filter(report -> report.containsRefusals(group))
-                      .map(report -> report.getRefusalsOrThrow(group))
-                      .toList());
-        });
+    states.forEach((group, state) -> {
+      History history = groups.computeIfAbsent(group, any -> new History());
+      history.add(state);
+      history.blamed =
+          history.isOwnFault(
+              neighbours.stream()
+                  .filter(report -> report.containsRefusals(group))
+                  .map(report -> report.getRefusalsOrThrow(group))
+                  .toList());
+    });
   }
 
   /** Whether it refuses anything now, whoever is to blame. */
@@ -160,13 +159,12 @@ final class WriteRefusals {
   }
 
   void addTo(DelayReport.Builder report) {
-    groups.forEach(
-        (group, history) ->
-            report.putRefusals(
-                group,
-                RefusalReport.newBuilder()
-                    .setRecentMillis(history.recentMillis())
-                    .setAsLeader(history.remembered > 0)
-                    .build()));
+    groups.forEach((group, history) ->
+        report.putRefusals(
+            group,
+            RefusalReport.newBuilder()
+                .setRecentMillis(history.recentMillis())
+                .setAsLeader(history.remembered > 0)
+                .build()));
   }
 }

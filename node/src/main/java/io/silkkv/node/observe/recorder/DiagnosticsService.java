@@ -51,14 +51,13 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
           KvErrors.toStatus(
               KvErrors.overloaded(MAX_WAITING + " requests wait for this node's recording")));
     } else {
-      reader.execute(
-          () -> {
-            try {
-              answer(read(request, now), request, now, out);
-            } finally {
-              waiting.release();
-            }
-          });
+      reader.execute(() -> {
+        try {
+          answer(read(request, now), request, now, out);
+        } finally {
+          waiting.release();
+        }
+      });
     }
   }
 

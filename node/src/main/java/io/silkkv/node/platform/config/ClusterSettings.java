@@ -195,12 +195,11 @@ public record ClusterSettings(Map<String, String> texts) {
   private Optional<String> dispute(Setting<?> setting, Map<String, ClusterSettings> byNode) {
     Map<String, List<String>> nodesByText = new TreeMap<>();
     new TreeMap<>(byNode)
-        .forEach(
-            (nodeId, node) -> {
-              if (node.given(setting).isPresent() && !node.get(setting).equals(get(setting))) {
-                nodesByText.computeIfAbsent(node.text(setting), t -> new ArrayList<>()).add(nodeId);
-              }
-            });
+        .forEach((nodeId, node) -> {
+          if (node.given(setting).isPresent() && !node.get(setting).equals(get(setting))) {
+            nodesByText.computeIfAbsent(node.text(setting), t -> new ArrayList<>()).add(nodeId);
+          }
+        });
     if (nodesByText.isEmpty()) {
       return Optional.empty();
     }
@@ -245,10 +244,9 @@ public record ClusterSettings(Map<String, String> texts) {
         stored.stream()
             .filter(each -> each.key().equals(key))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "the cluster stores no setting '" + key + "', only " + stored));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "the cluster stores no setting '" + key + "', only " + stored));
     try {
       var unused = setting.type().parse(text);
     } catch (IllegalArgumentException e) {

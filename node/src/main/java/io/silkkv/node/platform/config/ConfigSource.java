@@ -94,17 +94,16 @@ final class ConfigSource {
   }
 
   private void flatten(Path file, String prefix, Map<?, ?> map) {
-    map.forEach(
-        (name, value) -> {
-          String key = Ascii.truncate(prefix + name, KEY_CHARS_SHOWN, "...");
-          boolean known = Setting.CATALOG.knows(key);
-          if (!known && value instanceof Map<?, ?> section) {
-            flatten(file, key + ".", section);
-          } else if ((value != null || !isSection(key))
-              && (known || ++unknownKeys <= UNKNOWN_KEYS_NAMED)) {
-            put(key, value == null ? "" : value, file.toString());
-          }
-        });
+    map.forEach((name, value) -> {
+      String key = Ascii.truncate(prefix + name, KEY_CHARS_SHOWN, "...");
+      boolean known = Setting.CATALOG.knows(key);
+      if (!known && value instanceof Map<?, ?> section) {
+        flatten(file, key + ".", section);
+      } else if ((value != null || !isSection(key))
+          && (known || ++unknownKeys <= UNKNOWN_KEYS_NAMED)) {
+        put(key, value == null ? "" : value, file.toString());
+      }
+    });
   }
 
   /** A section is empty when all its settings are commented out. */

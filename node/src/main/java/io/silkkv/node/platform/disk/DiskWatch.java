@@ -252,12 +252,11 @@ public final class DiskWatch implements AutoCloseable {
     for (DiskCalls.Call call : files.callsUnderWay(directory)) {
       calls.put(call, before.getOrDefault(call, -CALLS_MILLIS) + CALLS_MILLIS);
     }
-    before.forEach(
-        (call, millis) -> {
-          if (millis >= hangMillis && !calls.containsKey(call)) {
-            LOG.info("the {} has returned after {} s", call, millis / 1_000);
-          }
-        });
+    before.forEach((call, millis) -> {
+      if (millis >= hangMillis && !calls.containsKey(call)) {
+        LOG.info("the {} has returned after {} s", call, millis / 1_000);
+      }
+    });
     List<Map.Entry<DiskCalls.Call, Long>> hanging =
         calls.entrySet().stream()
             .filter(call -> call.getValue() >= hangMillis)

@@ -40,7 +40,8 @@ public final class UncaughtErrors implements Thread.UncaughtExceptionHandler {
   }
 
   /**
-   * The threads of one node. A group outlives its node if a library has started a shared thread in it.
+   * The threads of one node. A group outlives its node if a library has started a shared thread in
+   * it.
    */
   public static final class Group extends ThreadGroup {
     /** Set to null once, by any thread. */

@@ -1,17 +1,17 @@
 package io.silkkv.node.platform.log;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
+
 import static java.lang.foreign.ValueLayout.ADDRESS;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.Arena;
-import io.silkkv.engine.io.LibcFunction;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-
+import io.silkkv.engine.io.LibcFunction;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 
 /**
  * File descriptor 1 or 2. The JVM writes to these past {@link System#err}, as when it runs out of
@@ -113,7 +113,8 @@ final class Descriptor extends OutputStream {
   /** Linked at their first use, because Windows lacks some. */
   private static final class Calls {
     static final MemorySegment NOWHERE = Arena.global().allocateFrom("/dev/null");
-    static final LibcFunction POLL = LibcFunction.of("poll", JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
+    static final LibcFunction POLL =
+        LibcFunction.of("poll", JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
     static final LibcFunction OPEN = LibcFunction.of("open", JAVA_INT, ADDRESS, JAVA_INT);
     static final LibcFunction DUP = LibcFunction.of("dup", JAVA_INT, JAVA_INT);
     static final LibcFunction DUP2 = LibcFunction.of("dup2", JAVA_INT, JAVA_INT, JAVA_INT);

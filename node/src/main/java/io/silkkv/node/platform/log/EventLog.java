@@ -50,12 +50,11 @@ public final class EventLog {
         Event.newBuilder().setUnixMillis(clock.millis()).setKind(kind).setShardId(shardId);
     StringBuilder line = new StringBuilder("event=").append(kind);
     line.append(" shard=").append(shardId);
-    details.forEach(
-        (name, value) -> {
-          String shown = value.length() > DETAIL_CHARS ? value.substring(0, DETAIL_CHARS) : value;
-          message.addDetails(EventDetail.newBuilder().setName(name).setValue(shown));
-          line.append(' ').append(name).append('=').append(quoted(LoggedKeys.concealIn(shown)));
-        });
+    details.forEach((name, value) -> {
+      String shown = value.length() > DETAIL_CHARS ? value.substring(0, DETAIL_CHARS) : value;
+      message.addDetails(EventDetail.newBuilder().setName(name).setValue(shown));
+      line.append(' ').append(name).append('=').append(quoted(LoggedKeys.concealIn(shown)));
+    });
     LOG.info("{}", line);
     synchronized (newest) {
       if (newest.size() == KEPT) {

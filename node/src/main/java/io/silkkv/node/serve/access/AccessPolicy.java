@@ -31,12 +31,11 @@ final class AccessPolicy {
     this.confirmed = confirmed;
     rules
         .getRolesMap()
-        .forEach(
-            (name, role) -> {
-              if (role.hasLimits()) {
-                limiters.put(name, new RoleRateLimiter(name, role.getLimits()));
-              }
-            });
+        .forEach((name, role) -> {
+          if (role.hasLimits()) {
+            limiters.put(name, new RoleRateLimiter(name, role.getLimits()));
+          }
+        });
   }
 
   AccessRules rules() {

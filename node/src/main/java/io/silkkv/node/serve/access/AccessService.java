@@ -115,9 +115,8 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
     answer(
         out,
         queue(change)
-            .thenApply(
-                unreached ->
-                    ChangeRulesResponse.newBuilder().addAllUnreachedNodeIds(unreached).build()));
+            .thenApply(unreached ->
+                ChangeRulesResponse.newBuilder().addAllUnreachedNodeIds(unreached).build()));
   }
 
   @Override
@@ -170,25 +169,21 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
 
   private void checkSwitch(boolean on, Principal caller) {
     refreshAll()
-        .forEach(
-            (node, answer) -> {
-              if (on && answer.isEmpty()) {
-                throw notNow(
-                    "node " + node + " does not answer, and all nodes must be up for this");
-              }
-              if (on && !answer.orElseThrow().getTlsRequired()) {
-                throw new IllegalArgumentException(
-                    "node "
-                        + node
-                        + " accepts plaintext, so anybody could pose as a node; set tls.mode to require on all nodes first");
-              }
-              if (!on && answer.filter(RefreshRulesResponse::getEnforcedBySetting).isPresent()) {
-                throw new IllegalArgumentException(
-                    "node "
-                        + node
-                        + " has the setting access.enforce; remove it from all nodes first");
-              }
-            });
+        .forEach((node, answer) -> {
+          if (on && answer.isEmpty()) {
+            throw notNow("node " + node + " does not answer, and all nodes must be up for this");
+          }
+          if (on && !answer.orElseThrow().getTlsRequired()) {
+            throw new IllegalArgumentException(
+                "node "
+                    + node
+                    + " accepts plaintext, so anybody could pose as a node; set tls.mode to require on all nodes first");
+          }
+          if (!on && answer.filter(RefreshRulesResponse::getEnforcedBySetting).isPresent()) {
+            throw new IllegalArgumentException(
+                "node " + node + " has the setting access.enforce; remove it from all nodes first");
+          }
+        });
     User user = caller.user();
     if (on && !caller.isNode() && (user == null || user.lacks(RequiredPermission.ADMIN) != null)) {
       throw new IllegalArgumentException(
@@ -243,14 +238,13 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
     Map<String, Optional<RefreshRulesResponse>> answers = new TreeMap<>();
     store
         .tellAll(RefreshRulesRequest.getDefaultInstance())
-        .forEach(
-            (node, answer) -> {
-              try {
-                answers.put(node, Optional.of(store.await(answer)));
-              } catch (CompletionException e) {
-                answers.put(node, Optional.empty());
-              }
-            });
+        .forEach((node, answer) -> {
+          try {
+            answers.put(node, Optional.of(store.await(answer)));
+          } catch (CompletionException e) {
+            answers.put(node, Optional.empty());
+          }
+        });
     return answers;
   }
 
@@ -262,15 +256,14 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
     // With a handler, what is sent to a client that went away is dropped instead of thrown.
     ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
     var unused =
-        work.whenComplete(
-            (response, failure) -> {
-              if (failure == null) {
-                out.onNext(response);
-                out.onCompleted();
-              } else {
-                out.onError(explain(failure));
-              }
-            });
+        work.whenComplete((response, failure) -> {
+          if (failure == null) {
+            out.onNext(response);
+            out.onCompleted();
+          } else {
+            out.onError(explain(failure));
+          }
+        });
   }
 
   private static StatusRuntimeException explain(Throwable failure) {

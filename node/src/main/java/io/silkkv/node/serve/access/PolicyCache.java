@@ -94,13 +94,12 @@ final class PolicyCache {
             ? store.version().thenApply(version -> version != known.getVersion())
             : CompletableFuture.completedFuture(true);
     return changed
-        .thenCompose(
-            news ->
-                news
-                    ? store
-                        .read(serialExecutor)
-                        .thenAcceptAsync(rules -> take(known, rules), serialExecutor)
-                    : CompletableFuture.completedFuture(null))
+        .thenCompose(news ->
+            news
+                ? store
+                    .read(serialExecutor)
+                    .thenAcceptAsync(rules -> take(known, rules), serialExecutor)
+                : CompletableFuture.completedFuture(null))
         .thenRun(() -> readNanos = nanoTime.getAsLong());
   }
 

@@ -228,15 +228,13 @@ final class RuleChanges {
     }
     next.getUsersMap().keySet().forEach(this::checkUser);
     next.getTokensMap()
-        .forEach(
-            (id, token) -> {
-              requireUser(token.getUser());
-              require(
-                  Token.ID.matcher(id).matches()
-                      && token.getSha256().size() == ThreadLocalSha256.BYTES,
-                  "token %s is malformed",
-                  id);
-            });
+        .forEach((id, token) -> {
+          requireUser(token.getUser());
+          require(
+              Token.ID.matcher(id).matches() && token.getSha256().size() == ThreadLocalSha256.BYTES,
+              "token %s is malformed",
+              id);
+        });
     require(
         next.getUsersMap().keySet().stream().anyMatch(this::isAdmin),
         "no admin would be left; give another user the role admin first");

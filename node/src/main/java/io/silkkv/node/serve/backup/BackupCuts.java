@@ -80,16 +80,13 @@ final class BackupCuts implements AutoCloseable {
     hadSpace = hasSpace;
     long now = nanoTime.getAsLong();
     all()
-        .forEach(
-            (id, leased) -> {
-              if (filled || now - leased.usedAt() >= LEASE.toNanos()) {
-                LOG.info(
-                    "backup cut {} ends: {}",
-                    id,
-                    filled ? "the disk is full" : "its caller is gone");
-                drop(id);
-              }
-            });
+        .forEach((id, leased) -> {
+          if (filled || now - leased.usedAt() >= LEASE.toNanos()) {
+            LOG.info(
+                "backup cut {} ends: {}", id, filled ? "the disk is full" : "its caller is gone");
+            drop(id);
+          }
+        });
   }
 
   private synchronized Map<UUID, Leased> all() {

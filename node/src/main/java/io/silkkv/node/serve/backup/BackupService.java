@@ -266,12 +266,11 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
   }
 
   private static <R> CompletableFuture<R> fromMeta(CompletableFuture<R> work) {
-    return work.exceptionallyCompose(
-        failure ->
-            CompletableFuture.failedFuture(
-                Status.UNAVAILABLE
-                    .withDescription("the meta shard did not answer: " + failure.getMessage())
-                    .asRuntimeException()));
+    return work.exceptionallyCompose(failure ->
+        CompletableFuture.failedFuture(
+            Status.UNAVAILABLE
+                .withDescription("the meta shard did not answer: " + failure.getMessage())
+                .asRuntimeException()));
   }
 
   @Override
@@ -374,15 +373,14 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
     try {
       var unused =
           work.call()
-              .whenComplete(
-                  (response, failure) -> {
-                    if (failure == null) {
-                      out.onNext(response);
-                      out.onCompleted();
-                    } else {
-                      out.onError(status(failure).asRuntimeException());
-                    }
-                  });
+              .whenComplete((response, failure) -> {
+                if (failure == null) {
+                  out.onNext(response);
+                  out.onCompleted();
+                } else {
+                  out.onError(status(failure).asRuntimeException());
+                }
+              });
     } catch (Exception e) {
       out.onError(status(e).asRuntimeException());
     }

@@ -27,12 +27,11 @@ record DestinationMarkers(MetaStore meta) {
 
   CompletableFuture<List<String>> at(ByteString place) {
     return meta.read(KEY)
-        .thenApply(
-            stored ->
-                parse(stored).stream()
-                    .filter(each -> each.getPlace().equals(place))
-                    .map(PlacedMarker::getMarker)
-                    .toList());
+        .thenApply(stored ->
+            parse(stored).stream()
+                .filter(each -> each.getPlace().equals(place))
+                .map(PlacedMarker::getMarker)
+                .toList());
   }
 
   /** Fails like {@link MetaStore#compareAndSet}. */

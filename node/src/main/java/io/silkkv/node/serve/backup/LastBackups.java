@@ -86,16 +86,15 @@ public final class LastBackups implements MeterBinder {
     }
     return meta.read(KEY)
         .thenCompose(stored -> meta.replace(KEY, stored, changed(parse(stored), request)))
-        .thenCompose(
-            written -> {
-              if (!written) {
-                throw KvErrors.toStatus(
-                    KvErrors.retryLater(
-                        Reason.UNAVAILABLE, RETRY_MILLIS, "another backup was recorded meanwhile"));
-              }
-              // So that a status right after a backup shows it.
-              return follower.refresh().exceptionally(unread -> null);
-            });
+        .thenCompose(written -> {
+          if (!written) {
+            throw KvErrors.toStatus(
+                KvErrors.retryLater(
+                    Reason.UNAVAILABLE, RETRY_MILLIS, "another backup was recorded meanwhile"));
+          }
+          // So that a status right after a backup shows it.
+          return follower.refresh().exceptionally(unread -> null);
+        });
   }
 
   private BackupDates changed(BackupDates before, RecordBackupRequest request) {

@@ -158,15 +158,14 @@ public final class IngestService extends IngestGrpc.IngestImplBase implements Au
       }
       var unused =
           work.get()
-              .whenComplete(
-                  (response, failure) -> {
-                    if (failure == null) {
-                      out.onNext(response);
-                      out.onCompleted();
-                    } else {
-                      out.onError(KvErrors.toStatus(detail(failure)));
-                    }
-                  });
+              .whenComplete((response, failure) -> {
+                if (failure == null) {
+                  out.onNext(response);
+                  out.onCompleted();
+                } else {
+                  out.onError(KvErrors.toStatus(detail(failure)));
+                }
+              });
     } catch (RuntimeException e) {
       out.onError(KvErrors.toStatus(detail(e)));
     }

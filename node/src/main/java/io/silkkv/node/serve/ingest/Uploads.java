@@ -75,18 +75,16 @@ final class Uploads implements AutoCloseable {
       loop.after(Duration.ofSeconds(ANSWER_SECONDS), () -> answer.complete(false));
     }
     return answer
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null || done) {
-                forget(name, arrival);
-              }
-            })
-        .thenApply(
-            done ->
-                UploadTableResponse.newBuilder()
-                    .setStaged(done)
-                    .setWindowBytes(WINDOW_BYTES)
-                    .setReceivedBytes(arrival.received()));
+        .whenComplete((done, failure) -> {
+          if (failure != null || done) {
+            forget(name, arrival);
+          }
+        })
+        .thenApply(done ->
+            UploadTableResponse.newBuilder()
+                .setStaged(done)
+                .setWindowBytes(WINDOW_BYTES)
+                .setReceivedBytes(arrival.received()));
   }
 
   private synchronized Arrival arrival(Name name) {

@@ -94,13 +94,12 @@ public final class CatchUp {
             .findFirst()
             .map(peers::status)
             .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
-            .thenApply(
-                answer ->
-                    answer.stream()
-                        .flatMap(status -> status.getGroupsList().stream())
-                        .filter(group -> group.getNumber() == number && group.getLeaderReady())
-                        .mapToLong(GroupStatus::getCommittedIndex)
-                        .findFirst());
+            .thenApply(answer ->
+                answer.stream()
+                    .flatMap(status -> status.getGroupsList().stream())
+                    .filter(group -> group.getNumber() == number && group.getLeaderReady())
+                    .mapToLong(GroupStatus::getCommittedIndex)
+                    .findFirst());
   }
 
   /** Whether a poll would find something to do. Never waits. */

@@ -53,11 +53,10 @@ public final class NodeState implements NodeHealth {
 
   /** One more condition of readiness: it holds while {@code problem} is empty. */
   public void require(String name, String whenMet, Supplier<String> problem) {
-    required.add(
-        () -> {
-          String why = problem.get();
-          return new HealthReport.Check(name, why.isEmpty(), why.isEmpty() ? whenMet : why);
-        });
+    required.add(() -> {
+      String why = problem.get();
+      return new HealthReport.Check(name, why.isEmpty(), why.isEmpty() ? whenMet : why);
+    });
   }
 
   /** The node stops: nothing new may come here. */

@@ -400,13 +400,12 @@ public final class DataPlane implements AutoCloseable {
     WriteLanes lanes =
         replicas.groups().stream().map(LocalGroup::lanes).reduce(WriteLanes.NONE, WriteLanes::plus);
     return queues.statistics().stream()
-        .map(
-            statistics ->
-                switch (statistics.kind()) {
-                  case SHORT_WRITE -> statistics.plus(lanes.small());
-                  case LONG_WRITE -> statistics.plus(lanes.large());
-                  case SHORT_READ, LONG_READ, DISK_READ -> statistics;
-                })
+        .map(statistics ->
+            switch (statistics.kind()) {
+              case SHORT_WRITE -> statistics.plus(lanes.small());
+              case LONG_WRITE -> statistics.plus(lanes.large());
+              case SHORT_READ, LONG_READ, DISK_READ -> statistics;
+            })
         .toList();
   }
 

@@ -82,11 +82,10 @@ final class ScanStream {
     // The request stays while the scan waits for its reader.
     Account.Reservation memory = replies.account().open();
     out.setOnCloseHandler(memory::close);
-    out.setOnCancelHandler(
-        () -> {
-          memory.close();
-          cancel();
-        });
+    out.setOnCancelHandler(() -> {
+      memory.close();
+      cancel();
+    });
     if (!memory.tryAdd(requestBytes)) {
       out.onError(KvErrors.toStatus(replies.account().pool().overloaded()));
       return;

@@ -120,22 +120,20 @@ final class Decisions {
     CompletableFuture<Answer> against = new CompletableFuture<>();
     for (CompletableFuture<Answer> each : votes) {
       var unused =
-          each.thenAccept(
-              vote -> {
-                if (vote.is(Refused.class)) {
-                  against.complete(vote);
-                }
-              });
+          each.thenAccept(vote -> {
+            if (vote.is(Refused.class)) {
+              against.complete(vote);
+            }
+          });
     }
     CompletableFuture<Answer> worst =
         all(votes)
-            .thenApply(
-                known ->
-                    known.stream()
-                        .min(
-                            Comparator.comparing((Answer vote) -> !vote.is(Refused.class))
-                                .thenComparing(vote -> vote.is(Prepared.class)))
-                        .orElseThrow());
+            .thenApply(known ->
+                known.stream()
+                    .min(
+                        Comparator.comparing((Answer vote) -> !vote.is(Refused.class))
+                            .thenComparing(vote -> vote.is(Prepared.class)))
+                    .orElseThrow());
     return against.applyToEitherAsync(
         worst,
         vote -> {
@@ -177,15 +175,11 @@ final class Decisions {
     return tell(
             spans,
             key -> new Commit(decision.attempt(), key, decision.counters(), decision.awaited()))
-        .thenApply(
-            answers -> {
-              List<Ended> ends =
-                  answers.stream()
-                      .map(each -> each.as(Ended.class))
-                      .filter(Objects::nonNull)
-                      .toList();
-              return new SecondPhase(ends, ends.size() == answers.size());
-            });
+        .thenApply(answers -> {
+          List<Ended> ends =
+              answers.stream().map(each -> each.as(Ended.class)).filter(Objects::nonNull).toList();
+          return new SecondPhase(ends, ends.size() == answers.size());
+        });
   }
 
   /**
@@ -205,12 +199,11 @@ final class Decisions {
               var unused =
                   calls
                       .send(settle)
-                      .thenAccept(
-                          answer -> {
-                            if (answer.is(Ended.class)) {
-                              forget(attempt, spans);
-                            }
-                          });
+                      .thenAccept(answer -> {
+                        if (answer.is(Ended.class)) {
+                          forget(attempt, spans);
+                        }
+                      });
             },
             () -> forget(attempt, spans));
   }
@@ -218,12 +211,11 @@ final class Decisions {
   /** Completes with how many keys that the attempt had read were locked until then, at least. */
   CompletableFuture<Long> abort(TransactionAttempt attempt, List<PartSpan> spans) {
     return tell(spans, key -> new Abort(attempt, key, null))
-        .thenApply(
-            answers ->
-                answers.stream()
-                    .map(answer -> answer.as(Ended.class))
-                    .mapToLong(ended -> ended == null ? 0 : ended.reads())
-                    .sum());
+        .thenApply(answers ->
+            answers.stream()
+                .map(answer -> answer.as(Ended.class))
+                .mapToLong(ended -> ended == null ? 0 : ended.reads())
+                .sum());
   }
 
   /** The answers of all shards that have keys of the spans. */
@@ -242,22 +234,20 @@ final class Decisions {
     TransactionStep here = step.apply(from);
     return calls
         .send(here)
-        .thenCompose(
-            first ->
-                first instanceof Answer.Failed && !silent.isSilent(from)
-                    ? sendWithRetries(here)
-                    : CompletableFuture.completedFuture(first))
-        .thenCompose(
-            answer -> {
-              answers.add(answer);
-              boolean split =
-                  answer instanceof Answer.Logged logged
-                      && !logged.end().isEmpty()
-                      && span.reaches(logged.end());
-              return split
-                  ? tell(((Answer.Logged) answer).end(), span, step, answers)
-                  : CompletableFuture.completedFuture(null);
-            });
+        .thenCompose(first ->
+            first instanceof Answer.Failed && !silent.isSilent(from)
+                ? sendWithRetries(here)
+                : CompletableFuture.completedFuture(first))
+        .thenCompose(answer -> {
+          answers.add(answer);
+          boolean split =
+              answer instanceof Answer.Logged logged
+                  && !logged.end().isEmpty()
+                  && span.reaches(logged.end());
+          return split
+              ? tell(((Answer.Logged) answer).end(), span, step, answers)
+              : CompletableFuture.completedFuture(null);
+        });
   }
 
   /** The first result, or the error of the last send. */
@@ -275,15 +265,14 @@ final class Decisions {
     var unused =
         calls
             .send(step)
-            .thenAccept(
-                answer -> {
-                  if (answer instanceof Answer.Logged) {
-                    silent.answered(step.key());
-                  }
-                  if (sends == 1 || answer instanceof Answer.Logged) {
-                    result.complete(answer);
-                  }
-                });
+            .thenAccept(answer -> {
+              if (answer instanceof Answer.Logged) {
+                silent.answered(step.key());
+              }
+              if (sends == 1 || answer instanceof Answer.Logged) {
+                result.complete(answer);
+              }
+            });
     if (sends > 1) {
       loop.after(AGAIN, () -> send(step, sends - 1, result));
     }

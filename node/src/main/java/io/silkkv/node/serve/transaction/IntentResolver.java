@@ -185,13 +185,10 @@ final class IntentResolver {
     var unused =
         node.decisions()
             .commit(decision, spans)
-            .thenAccept(
-                written -> {
-                  if (!left.holdsLocks()
-                      || !written.hasAllVersions()
-                      || written.home().isPresent()) {
-                    node.decisions().dropMarkers(left.attempt(), spans, written);
-                  }
-                });
+            .thenAccept(written -> {
+              if (!left.holdsLocks() || !written.hasAllVersions() || written.home().isPresent()) {
+                node.decisions().dropMarkers(left.attempt(), spans, written);
+              }
+            });
   }
 }

@@ -256,12 +256,11 @@ public final class LockQueue {
       var unused =
           first
               .thenAccept(next)
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure != null) {
-                      outcome.completeExceptionally(failure);
-                    }
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure != null) {
+                  outcome.completeExceptionally(failure);
+                }
+              });
     }
   }
 }

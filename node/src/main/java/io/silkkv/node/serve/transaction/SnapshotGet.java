@@ -57,23 +57,18 @@ final class SnapshotGet {
   CompletableFuture<Answer> run(Supplier<CompletableFuture<Answer>> withLocks) {
     keys.forEach(key -> sequences.computeIfAbsent(map.find(key).shardId(), this::sequence));
     return read()
-        .thenCompose(
-            first -> {
-              if (!(first instanceof Answer.Read before)) {
-                return CompletableFuture.completedFuture(first);
-              }
-              return read()
-                  .thenCompose(
-                      second ->
-                          second instanceof Answer.Read after
-                              ? same(before.values(), after.values())
-                                  .thenCompose(
-                                      same ->
-                                          same
-                                              ? CompletableFuture.completedFuture(second)
-                                              : onLoop(withLocks))
-                              : CompletableFuture.completedFuture(second));
-            });
+        .thenCompose(first -> {
+          if (!(first instanceof Answer.Read before)) {
+            return CompletableFuture.completedFuture(first);
+          }
+          return read()
+              .thenCompose(second ->
+                  second instanceof Answer.Read after
+                      ? same(before.values(), after.values())
+                          .thenCompose(same ->
+                              same ? CompletableFuture.completedFuture(second) : onLoop(withLocks))
+                      : CompletableFuture.completedFuture(second));
+        });
   }
 
   private CompletableFuture<Answer> onLoop(Supplier<CompletableFuture<Answer>> read) {
@@ -111,9 +106,8 @@ final class SnapshotGet {
     }
     return replica
         .readBarrier(calls.loop())
-        .handle(
-            (confirmed, failure) ->
-                failure == null && hasStoodStill(shardId) && owns(replica, unversioned));
+        .handle((confirmed, failure) ->
+            failure == null && hasStoodStill(shardId) && owns(replica, unversioned));
   }
 
   private boolean hasStoodStill(long shardId) {

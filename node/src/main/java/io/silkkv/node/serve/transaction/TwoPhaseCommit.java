@@ -145,13 +145,12 @@ final class TwoPhaseCommit {
     CompletableFuture<Boolean> back =
         calls
             .send(new Forget(List.of(node.attempts().next()), key), request())
-            .thenApply(
-                answer -> {
-                  if (answer instanceof Answer.Logged) {
-                    silent.answered(key);
-                  }
-                  return !silent.isSilent(key);
-                });
+            .thenApply(answer -> {
+              if (answer instanceof Answer.Logged) {
+                silent.answered(key);
+              }
+              return !silent.isSilent(key);
+            });
     Duration timeout = Duration.ofNanos(Math.max(0, calls.waitBudgetNanos()));
     return then(
         node.loop().within(timeout, back.copy()).exceptionally(late -> false),

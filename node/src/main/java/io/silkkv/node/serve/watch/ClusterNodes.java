@@ -154,15 +154,14 @@ final class ClusterNodes implements WatchCluster {
     }
     var kept =
         mark(replica)
-            .thenCompose(
-                first -> {
-                  List<Held> locks = locksOn(replica, request);
-                  return locks.isEmpty()
-                      ? CompletableFuture.completedFuture(first)
-                      : node.locks()
-                          .await(locks, LOCK_WAIT_NANOS)
-                          .thenCompose(ended -> ended ? mark(replica) : locked(replica, request));
-                });
+            .thenCompose(first -> {
+              List<Held> locks = locksOn(replica, request);
+              return locks.isEmpty()
+                  ? CompletableFuture.completedFuture(first)
+                  : node.locks()
+                      .await(locks, LOCK_WAIT_NANOS)
+                      .thenCompose(ended -> ended ? mark(replica) : locked(replica, request));
+            });
     return Threads.within(Duration.ofSeconds(CALL_SECONDS), kept, timer);
   }
 
@@ -187,18 +186,17 @@ final class ClusterNodes implements WatchCluster {
   private CompletableFuture<KeepHistoryResponse> mark(ShardReplica replica) {
     return replica
         .propose(Command.watching(lease.toMillis()))
-        .thenApply(
-            result -> {
-              if (!(result instanceof CommandResult.Applied applied)) {
-                throw notHere(replica.shardId());
-              }
-              Slice end = Objects.requireNonNullElse(replica.end(), Slice.EMPTY);
-              return KeepHistoryResponse.newBuilder()
-                  .setSequence(applied.version())
-                  .setAcceptedLoss(acceptedLoss(replica))
-                  .setEnd(ByteString.copyFrom(end.toByteBuffer()))
-                  .build();
-            });
+        .thenApply(result -> {
+          if (!(result instanceof CommandResult.Applied applied)) {
+            throw notHere(replica.shardId());
+          }
+          Slice end = Objects.requireNonNullElse(replica.end(), Slice.EMPTY);
+          return KeepHistoryResponse.newBuilder()
+              .setSequence(applied.version())
+              .setAcceptedLoss(acceptedLoss(replica))
+              .setEnd(ByteString.copyFrom(end.toByteBuffer()))
+              .build();
+        });
   }
 
   private RuntimeException notHere(long shardId) {

@@ -122,11 +122,10 @@ final class LocalHistory {
     // A file of an earlier run may be ahead of the store, whose readers do not see that yet.
     List<HistoryRecord> records =
         history.read(shardId, after, PAGE_BYTES).stream()
-            .takeWhile(
-                record ->
-                    reached == NodeHistory.ABSENT
-                        || record.getAfter() < reached
-                        || (record.hasMerge() && record.getAfter() == reached))
+            .takeWhile(record ->
+                reached == NodeHistory.ABSENT
+                    || record.getAfter() < reached
+                    || (record.hasMerge() && record.getAfter() == reached))
             .toList();
     HistoryPage.Builder page = HistoryPage.newBuilder().addAllRecords(records);
     if (records.isEmpty() && reached == NodeHistory.ABSENT) {

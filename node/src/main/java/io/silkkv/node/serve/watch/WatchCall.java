@@ -49,12 +49,11 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSession.Call
   public void onNext(WatchRequest request) {
     Account.Reservation memory = inbound.account().open();
     memory.add(request.getSerializedSize());
-    loop.execute(
-        () -> {
-          try (memory) {
-            session.handle(request);
-          }
-        });
+    loop.execute(() -> {
+      try (memory) {
+        session.handle(request);
+      }
+    });
   }
 
   @Override

@@ -114,11 +114,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   }
 
   private void onThread(Runnable task) {
-    thread.execute(
-        () -> {
-          logged(task);
-          keepTicking();
-        });
+    thread.execute(() -> {
+      logged(task);
+      keepTicking();
+    });
   }
 
   private void keepTicking() {

@@ -284,11 +284,10 @@ class CoordinatorTest {
       round();
     }
     assertThat(maps.map().all())
-        .allSatisfy(
-            shard ->
-                assertThat(shard.replicas())
-                    .extracting(ReplicaRef::describe)
-                    .containsOnly("n1", "n2", "n5"));
+        .allSatisfy(shard ->
+            assertThat(shard.replicas())
+                .extracting(ReplicaRef::describe)
+                .containsOnly("n1", "n2", "n5"));
   }
 
   @Test

@@ -72,20 +72,19 @@ public final class FakePeers implements Peers {
             .setHealth(
                 HealthStatus.newBuilder().setSlow(slow.contains(node.nodeId()) ? "disk" : ""))
             .setDisk(DiskStatus.newBuilder().setFull(full.contains(node.nodeId())));
-    leaders.forEach(
-        (group, leader) ->
-            status.addGroups(
-                GroupStatus.newBuilder()
-                    .setNumber(group)
-                    .setFounded(founded)
-                    .addAllHeld(lacking.contains(node.nodeId()) ? List.of() : List.of(group))
-                    .setWhole(!lacking.contains(node.nodeId()))
-                    .setRole(leader.equals(node.nodeId()) ? "LEADER" : "FOLLOWER")
-                    .setLeaderNodeId(leader)
-                    .setLeaderReady(true)
-                    .setHaltedAtMapVersion(haltedAt)
-                    .addAllVoters(voters.get(group))
-                    .setVotersSettled(true)));
+    leaders.forEach((group, leader) ->
+        status.addGroups(
+            GroupStatus.newBuilder()
+                .setNumber(group)
+                .setFounded(founded)
+                .addAllHeld(lacking.contains(node.nodeId()) ? List.of() : List.of(group))
+                .setWhole(!lacking.contains(node.nodeId()))
+                .setRole(leader.equals(node.nodeId()) ? "LEADER" : "FOLLOWER")
+                .setLeaderNodeId(leader)
+                .setLeaderReady(true)
+                .setHaltedAtMapVersion(haltedAt)
+                .addAllVoters(voters.get(group))
+                .setVotersSettled(true)));
     return CompletableFuture.completedFuture(Optional.of(status.build()));
   }
 

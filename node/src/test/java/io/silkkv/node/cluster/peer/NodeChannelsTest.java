@@ -78,11 +78,10 @@ class NodeChannelsTest {
   private void assertReconnects() {
     askLater();
     await()
-        .until(
-            () -> {
-              new PeerClient(channels).status(n2).join();
-              return opened.get() > 1;
-            });
+        .until(() -> {
+          new PeerClient(channels).status(n2).join();
+          return opened.get() > 1;
+        });
     for (int call = 0; call < 10; call++) {
       new PeerClient(channels).status(n2).join();
     }

@@ -46,15 +46,14 @@ class ReplicaDiskSpaceTest {
         Long bytes = free.get(node.nodeId());
         return CompletableFuture.completedFuture(
             Optional.ofNullable(bytes)
-                .map(
-                    found ->
-                        NodeStatus.newBuilder()
-                            .setDisk(
-                                DiskStatus.newBuilder()
-                                    .setFreeBytes(found)
-                                    .setReservedBytes(100)
-                                    .setFull(found < 100))
-                            .build()));
+                .map(found ->
+                    NodeStatus.newBuilder()
+                        .setDisk(
+                            DiskStatus.newBuilder()
+                                .setFreeBytes(found)
+                                .setReservedBytes(100)
+                                .setFull(found < 100))
+                        .build()));
       };
 
   private final ReplicaDiskSpace space =

@@ -63,13 +63,12 @@ class RecoveryPlannerTest {
     RecoveryPlan plan = RecoveryPlanner.plan(List.of(one, other));
     assertThat(RecoveryPlanner.plan(List.of(other, one, other))).isEqualTo(plan);
     return plan.after().shards().stream()
-        .map(
-            shard -> {
-              SurvivingCopy source = plan.sources().get(shard.shardId());
-              return shard.start().toStringUtf8()
-                  + ":"
-                  + (source == null ? "lost" : source.nodeId() + "/" + source.copy().getShardId());
-            })
+        .map(shard -> {
+          SurvivingCopy source = plan.sources().get(shard.shardId());
+          return shard.start().toStringUtf8()
+              + ":"
+              + (source == null ? "lost" : source.nodeId() + "/" + source.copy().getShardId());
+        })
         .toList();
   }
 
@@ -125,10 +124,9 @@ class RecoveryPlannerTest {
   void oldMembersNeitherJoinNorTakeTheNewMapAndGroupsGrowBackOnce() {
     ShardMap after = RecoveryPlanner.plan(List.of(node("n4"), node("n5"))).after();
     MAP.nodes()
-        .forEach(
-            old ->
-                assertThatThrownBy(() -> Membership.join(after, old))
-                    .hasMessageContaining("taken out"));
+        .forEach(old ->
+            assertThatThrownBy(() -> Membership.join(after, old))
+                .hasMessageContaining("taken out"));
     assertThatThrownBy(() -> new ShardMapHolder(MAP, true).update(after))
         .hasMessageContaining("recovery");
 
@@ -164,10 +162,9 @@ class RecoveryPlannerTest {
             node("n2").toBuilder()
                 .setMap(RecoveryPlanner.plan(List.of(node("n2"))).after().toProto())
                 .build())
-        .forEach(
-            (why, other) ->
-                assertThatThrownBy(() -> RecoveryPlanner.plan(List.of(node("n1"), other)))
-                    .hasMessageContaining(why));
+        .forEach((why, other) ->
+            assertThatThrownBy(() -> RecoveryPlanner.plan(List.of(node("n1"), other)))
+                .hasMessageContaining(why));
   }
 
   @Test

@@ -48,21 +48,19 @@ class RequestQueuesTest {
     for (int sender = 0; sender < senders; sender++) {
       int first = sender * each;
       Thread thread =
-          new Thread(
-              () -> {
-                for (int i = first; i < first + each; i++) {
-                  AtomicInteger count = new AtomicInteger();
-                  runs[i] = count;
-                  large.submit(
-                      request(
-                          () -> {
-                            count.incrementAndGet();
-                            done.countDown();
-                            return Next.DONE;
-                          }),
-                      kinds[i % 3]);
-                }
-              });
+          new Thread(() -> {
+            for (int i = first; i < first + each; i++) {
+              AtomicInteger count = new AtomicInteger();
+              runs[i] = count;
+              large.submit(
+                  request(() -> {
+                    count.incrementAndGet();
+                    done.countDown();
+                    return Next.DONE;
+                  }),
+                  kinds[i % 3]);
+            }
+          });
       threads.add(thread);
       thread.start();
     }
@@ -87,26 +85,24 @@ class RequestQueuesTest {
     CountDownLatch done = new CountDownLatch(1);
     AtomicInteger turns = new AtomicInteger();
     queues.submit(
-        request(
-            () -> {
-              started.countDown();
-              await(gate);
-              order.add("scan");
-              if (turns.incrementAndGet() < 3) {
-                return Next.LATER;
-              }
-              done.countDown();
-              return Next.DONE;
-            }),
+        request(() -> {
+          started.countDown();
+          await(gate);
+          order.add("scan");
+          if (turns.incrementAndGet() < 3) {
+            return Next.LATER;
+          }
+          done.countDown();
+          return Next.DONE;
+        }),
         DISK_READ);
     await(started);
     for (String name : List.of("a", "b")) {
       queues.submit(
-          request(
-              () -> {
-                order.add(name);
-                return Next.DONE;
-              }),
+          request(() -> {
+            order.add(name);
+            return Next.DONE;
+          }),
           DISK_READ);
     }
     gate.countDown();
@@ -120,20 +116,18 @@ class RequestQueuesTest {
     CountDownLatch gate = new CountDownLatch(1);
     for (int i = 0; i < 10; i++) {
       queues.submit(
-          request(
-              () -> {
-                await(gate);
-                return Next.DONE;
-              }),
+          request(() -> {
+            await(gate);
+            return Next.DONE;
+          }),
           DISK_READ);
     }
     CountDownLatch answered = new CountDownLatch(1);
     queues.submit(
-        request(
-            () -> {
-              answered.countDown();
-              return Next.DONE;
-            }),
+        request(() -> {
+          answered.countDown();
+          return Next.DONE;
+        }),
         LONG_READ);
 
     assertThat(answered.await(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -146,12 +140,11 @@ class RequestQueuesTest {
     CountDownLatch started = new CountDownLatch(1);
     CountDownLatch gate = new CountDownLatch(1);
     small.submit(
-        request(
-            () -> {
-              started.countDown();
-              await(gate);
-              return Next.DONE;
-            }),
+        request(() -> {
+          started.countDown();
+          await(gate);
+          return Next.DONE;
+        }),
         DISK_READ);
     await(started);
     List<TestRequest> waiting = new ArrayList<>();
@@ -170,18 +163,16 @@ class RequestQueuesTest {
   @Test
   void aRequestThatBreaksDoesNotTakeItsWorkerAlong() throws Exception {
     queues.submit(
-        request(
-            () -> {
-              throw new IllegalStateException("of the test");
-            }),
+        request(() -> {
+          throw new IllegalStateException("of the test");
+        }),
         LONG_WRITE);
     CountDownLatch next = new CountDownLatch(1);
     queues.submit(
-        request(
-            () -> {
-              next.countDown();
-              return Next.DONE;
-            }),
+        request(() -> {
+          next.countDown();
+          return Next.DONE;
+        }),
         LONG_WRITE);
     assertThat(next.await(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
@@ -190,12 +181,11 @@ class RequestQueuesTest {
   void closingEndsWhatWaitsAndWhatComes() throws Exception {
     CountDownLatch started = new CountDownLatch(1);
     queues.submit(
-        request(
-            () -> {
-              started.countDown();
-              await(new CountDownLatch(1));
-              return Next.DONE;
-            }),
+        request(() -> {
+          started.countDown();
+          await(new CountDownLatch(1));
+          return Next.DONE;
+        }),
         DISK_READ);
     await(started);
     TestRequest waiting = request(() -> Next.DONE);

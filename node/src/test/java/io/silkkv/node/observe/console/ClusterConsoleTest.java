@@ -247,9 +247,8 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
 
     assertThat(view().getRecent().getEventsList())
         .extracting(ConsoleEvent::getEvent)
-        .extracting(
-            event ->
-                event.getDetailsCount() == 0 ? event.getKind() : event.getDetails(0).getValue())
+        .extracting(event ->
+            event.getDetailsCount() == 0 ? event.getKind() : event.getDetails(0).getValue())
         .containsExactly("a", "b", "a", "damaged", "damaged", "damaged");
   }
 

@@ -91,11 +91,10 @@ class ReadHealthTest {
       while (waiting > 0 && reading < workers) {
         waiting--;
         reading++;
-        read(
-            nanos -> {
-              reading--;
-              work();
-            });
+        read(nanos -> {
+          reading--;
+          work();
+        });
       }
     }
 
@@ -106,11 +105,10 @@ class ReadHealthTest {
           () -> {
             diskProbeNanos = nanos;
             times.diskProbed(nanos);
-            read(
-                took -> {
-                  times.tableProbed(took);
-                  after(SECOND - random.nextLong(SECOND / 10), this::probe);
-                });
+            read(took -> {
+              times.tableProbed(took);
+              after(SECOND - random.nextLong(SECOND / 10), this::probe);
+            });
           });
     }
 

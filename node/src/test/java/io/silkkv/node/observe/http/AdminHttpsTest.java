@@ -53,13 +53,12 @@ class AdminHttpsTest {
     NodeTls tls = nodes.nodeTls(TlsMode.REQUIRE, "n1", clients, ClientAuth.REQUIRED);
     try (AdminHttp http =
         AdminHttp.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4096, tls)) {
-      http.guard(
-          (route, peer, authorization, remote) ->
-              new HttpGate.Verdict(
-                  peer.equals(new Peer.Client("bob"))
-                      ? KvErrors.refused(Reason.PERMISSION_DENIED, "not " + route)
-                      : null,
-                  peer.equals(new Peer.Client("root"))));
+      http.guard((route, peer, authorization, remote) ->
+          new HttpGate.Verdict(
+              peer.equals(new Peer.Client("bob"))
+                  ? KvErrors.refused(Reason.PERMISSION_DENIED, "not " + route)
+                  : null,
+              peer.equals(new Peer.Client("root"))));
       Event.Builder split = Event.newBuilder();
       split.addDetailsBuilder().setValue("split shard 2 at \"secret\"");
       http.show(

@@ -29,12 +29,11 @@ class DiskCallsTest {
   @Test
   void aCallIsUnderWayWithItsFileUntilItReturns() throws IOException {
     Set<String> seen = new LinkedHashSet<>();
-    disk.failWhen(
-        call -> {
-          assertThat(files.underWay()).as("%s", call).hasSize(1);
-          seen.add(files.underWay().get(0).toString());
-          return false;
-        });
+    disk.failWhen(call -> {
+      assertThat(files.underWay()).as("%s", call).hasSize(1);
+      seen.add(files.underWay().get(0).toString());
+      return false;
+    });
 
     files.createDirectories(DIRECTORY);
     try (WritableFile file = files.createUncached(FILE, IoClass.FLUSH)) {

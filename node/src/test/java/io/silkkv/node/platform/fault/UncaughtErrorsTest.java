@@ -32,11 +32,10 @@ class UncaughtErrorsTest {
   void aPoolSurvivesAnExceptionButNotAnError() throws Exception {
     CompletableFuture<Thread> worker = new CompletableFuture<>();
     ExecutorService pool = Threads.pool(task -> Threads.thread(group, "pool", task), 1, 8);
-    pool.execute(
-        () -> {
-          worker.complete(Thread.currentThread());
-          throwException();
-        });
+    pool.execute(() -> {
+      worker.complete(Thread.currentThread());
+      throwException();
+    });
     worker.get().join();
     assertThat(faults.fault()).isNull();
 

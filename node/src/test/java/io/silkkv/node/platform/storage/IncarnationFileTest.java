@@ -52,13 +52,13 @@ class IncarnationFileTest {
       Files.writeString(
           root.resolve("FOUNDING"),
           """
-      silkkv-founding 1
-      promised 7
-      accepted 3
-      proposal 00000000-0000-0001-0000-000000000002
-      id 00000000-0000-0003-0000-000000000004
-      started 1,2,10
-      """);
+          silkkv-founding 1
+          promised 7
+          accepted 3
+          proposal 00000000-0000-0001-0000-000000000002
+          id 00000000-0000-0003-0000-000000000004
+          started 1,2,10
+          """);
       assertThat(IncarnationFile.read(directory))
           .isEqualTo(IncarnationFile.NONE.belongingTo(new UUID(3, 4), Set.of(1L, 2L, 10L)));
     }

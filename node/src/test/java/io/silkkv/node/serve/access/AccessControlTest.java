@@ -426,15 +426,14 @@ class AccessControlTest {
 
   private static StreamReply ask(
       BlockingClientCall<StreamRequest, StreamResponse> stream, StreamCall call) {
-    return patiently(
-        () -> {
-          stream.write(StreamRequest.newBuilder().addCalls(call).build());
-          StreamReply reply = stream.read().getReplies(0);
-          if (reply.hasError()) {
-            throw KvErrors.toStatus(reply.getError());
-          }
-          return reply;
-        });
+    return patiently(() -> {
+      stream.write(StreamRequest.newBuilder().addCalls(call).build());
+      StreamReply reply = stream.read().getReplies(0);
+      if (reply.hasError()) {
+        throw KvErrors.toStatus(reply.getError());
+      }
+      return reply;
+    });
   }
 
   @Test

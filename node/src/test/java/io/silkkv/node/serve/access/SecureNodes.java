@@ -135,10 +135,8 @@ final class SecureNodes implements AutoCloseable {
   /** As root, at the node that leads the meta shard. */
   <R> R access(Function<AccessGrpc.AccessBlockingStub, R> call) {
     AtomicInteger turn = new AtomicInteger();
-    return patiently(
-        () ->
-            call.apply(
-                AccessGrpc.newBlockingStub(channel("root", turn.getAndIncrement() % count))));
+    return patiently(() ->
+        call.apply(AccessGrpc.newBlockingStub(channel("root", turn.getAndIncrement() % count))));
   }
 
   /** Returns when all nodes enforce it. */

@@ -130,12 +130,11 @@ class AdminServiceTest {
     assertThat(changed.getOptionsList())
         .filteredOn(option -> option.getName().equals("block-bytes"))
         .singleElement()
-        .satisfies(
-            option -> {
-              assertThat(option.getValue()).isEqualTo("8192");
-              assertThat(option.getDefaultValue()).isEqualTo("4096");
-              assertThat(option.getLive()).isTrue();
-            });
+        .satisfies(option -> {
+          assertThat(option.getValue()).isEqualTo("8192");
+          assertThat(option.getDefaultValue()).isEqualTo("4096");
+          assertThat(option.getLive()).isTrue();
+        });
     assertThat(cluster.node(1).engine.now().get(EngineOption.FILE_TTL_SECONDS)).isEqualTo(60);
     assertThat(
             cluster
@@ -150,16 +149,15 @@ class AdminServiceTest {
   @Test
   void anEngineOptionThatNoOpenEngineCanFollowIsNamedAndNothingChanges() {
     ErrorDetail refused =
-        errorOf(
-            () ->
-                cluster
-                    .node(1)
-                    .admin()
-                    .changeEngineOptions(
-                        ChangeEngineOptionsRequest.newBuilder()
-                            .putValues("block-bytes", "8KiB")
-                            .putValues("key-versions", "false")
-                            .build()));
+        errorOf(() ->
+            cluster
+                .node(1)
+                .admin()
+                .changeEngineOptions(
+                    ChangeEngineOptionsRequest.newBuilder()
+                        .putValues("block-bytes", "8KiB")
+                        .putValues("key-versions", "false")
+                        .build()));
 
     assertThat(refused.getReason()).isEqualTo(Reason.INVALID_ARGUMENT);
     assertThat(refused.getMessage()).contains("key-versions");
@@ -190,19 +188,17 @@ class AdminServiceTest {
     assertThat(status.getIo().getInternalIops()).isEqualTo(1_850);
     assertThat(status.getIo().getTrafficList())
         .singleElement()
-        .satisfies(
-            traffic -> {
-              assertThat(traffic.getName()).isEqualTo("LOG");
-              assertThat(traffic.getReadBytes()).isEqualTo(3);
-              assertThat(traffic.getWrittenBytes()).isEqualTo(700);
-            });
+        .satisfies(traffic -> {
+          assertThat(traffic.getName()).isEqualTo("LOG");
+          assertThat(traffic.getReadBytes()).isEqualTo(3);
+          assertThat(traffic.getWrittenBytes()).isEqualTo(700);
+        });
     assertThat(status.getIo().getClassesList())
         .singleElement()
-        .satisfies(
-            deep -> {
-              assertThat(deep.getName()).isEqualTo("DEEP");
-              assertThat(deep.getWaitedMicros()).isEqualTo(7);
-            });
+        .satisfies(deep -> {
+          assertThat(deep.getName()).isEqualTo("DEEP");
+          assertThat(deep.getWaitedMicros()).isEqualTo(7);
+        });
     assertThat(status.getReady()).isTrue();
     assertThat(status.getShardMapVersion()).isEqualTo(2);
     assertThat(status.getReplicasList())
@@ -273,12 +269,8 @@ class AdminServiceTest {
                 .getReason())
         .isEqualTo(Reason.SHARD_NOT_FOUND);
     assertThat(
-            errorOf(
-                    () ->
-                        cluster
-                            .node(1)
-                            .admin()
-                            .flush(FlushRequest.newBuilder().setShardId(50).build()))
+            errorOf(() ->
+                    cluster.node(1).admin().flush(FlushRequest.newBuilder().setShardId(50).build()))
                 .getReason())
         .isEqualTo(Reason.SHARD_NOT_FOUND);
   }

@@ -225,13 +225,12 @@ class GreedyClientTest {
   @ValueSource(strings = {"big", "remote"})
   void repliesThatAreNotReadLeaveRoomForOthers(String key) {
     ManagedChannel greedy = connect("test");
-    until(
-        () -> {
-          sendWithoutReading(greedy, KvGrpc.getGetMethod(), get(key));
-          sendWithoutReading(greedy, KvGrpc.getScanMethod(), Requests.scan(key, ""));
-          sendWithoutReading(greedy, KvGrpc.getStreamMethod(), message(getCall(1, key), 20));
-          return connections.calls().refused() > 0;
-        });
+    until(() -> {
+      sendWithoutReading(greedy, KvGrpc.getGetMethod(), get(key));
+      sendWithoutReading(greedy, KvGrpc.getScanMethod(), Requests.scan(key, ""));
+      sendWithoutReading(greedy, KvGrpc.getStreamMethod(), message(getCall(1, key), 20));
+      return connections.calls().refused() > 0;
+    });
     until(() -> node.services.callsInFlight() == 0 && connections.calls().used() < 24 << 20);
 
     assertThat(node.kv().get(get("big")).getValue().size()).isEqualTo(LARGEST.length());
@@ -251,12 +250,10 @@ class GreedyClientTest {
   void stalledReadersAreEvictedWhenOthersNeedTheirMemory() throws Exception {
     List<ManagedChannel> stalled = Stream.generate(() -> connect("test")).limit(16).toList();
     TestStream other = node.stream();
-    until(
-        () -> {
-          stalled.forEach(
-              channel -> sendWithoutReading(channel, KvGrpc.getGetMethod(), get("big")));
-          return connections.evicted() > 0;
-        });
+    until(() -> {
+      stalled.forEach(channel -> sendWithoutReading(channel, KvGrpc.getGetMethod(), get("big")));
+      return connections.evicted() > 0;
+    });
 
     assertThat(other.call(getCall(1, "a")).getGet().getFound()).isTrue();
     until(() -> other.call(getCall(2, "big")).hasGet());
@@ -299,13 +296,11 @@ class GreedyClientTest {
     cluster.shard(2).engine.inFiles = true;
     cluster.shard(2).engine.readGate = gate;
     TestStream greedy = new TestStream(KvGrpc.newStub(connect("test")));
-    until(
-        () -> {
-          greedy.send(Collections.nCopies(50, getCall(1, "a")));
-          greedy.next();
-          return cluster.shard(2).engine.fileReads.get() == 2
-              && node.services.callsInFlight() >= 34;
-        });
+    until(() -> {
+      greedy.send(Collections.nCopies(50, getCall(1, "a")));
+      greedy.next();
+      return cluster.shard(2).engine.fileReads.get() == 2 && node.services.callsInFlight() >= 34;
+    });
     TestStream other = node.stream();
 
     other.send(getCall(1, "a"), getCall(2, ""));

@@ -332,13 +332,12 @@ class KvServiceTest {
 
     GetResponse read = node.kv().get(get("cluster/x").toBuilder().setHeader(meta).build());
     ErrorDetail error =
-        errorOf(
-            () ->
-                node.kv()
-                    .write(
-                        write("cluster/x", "1").toBuilder()
-                            .setHeader(header(cluster.routing(1)))
-                            .build()));
+        errorOf(() ->
+            node.kv()
+                .write(
+                    write("cluster/x", "1").toBuilder()
+                        .setHeader(header(cluster.routing(1)))
+                        .build()));
 
     assertThat(read.getValue()).isEqualTo(bytes("meta"));
     assertThat(node.kv().get(get("cluster/x")).getFound()).isFalse();

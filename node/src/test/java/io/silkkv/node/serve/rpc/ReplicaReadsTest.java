@@ -73,11 +73,10 @@ class ReplicaReadsTest {
     shard.applied.put("n2", 29L);
     // The answer of the leader may still be on its way: as often as the log is applied.
     await()
-        .until(
-            () -> {
-              cluster.node(2).replicas.replica(2).reads().applied(29);
-              return cluster.node(2).services.callsInFlight() == 0;
-            });
+        .until(() -> {
+          cluster.node(2).replicas.replica(2).reads().applied(29);
+          return cluster.node(2).services.callsInFlight() == 0;
+        });
     assertThat(stream.next(1).get(0).getGet().getValue()).isEqualTo(bytes("1"));
   }
 

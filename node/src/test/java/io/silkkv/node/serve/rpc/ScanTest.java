@@ -107,11 +107,10 @@ class ScanTest {
         cluster.node(1).kv().scan(scan("a00", "a02").toBuilder().setKeysOnly(true).build());
 
     assertThat(pages.next().getEntriesList())
-        .allSatisfy(
-            entry -> {
-              assertThat(entry.getValue().isEmpty()).isTrue();
-              assertThat(entry.getVersion()).isPositive();
-            })
+        .allSatisfy(entry -> {
+          assertThat(entry.getValue().isEmpty()).isTrue();
+          assertThat(entry.getVersion()).isPositive();
+        })
         .hasSize(2);
   }
 

@@ -324,13 +324,12 @@ class ScanViewTest {
         .node(2)
         .kv()
         .scan(pinned("a", "zz").build())
-        .forEachRemaining(
-            page -> {
-              assertThat(page.hasView() && !page.getMore()).isFalse();
-              all.addAll(page.getEntriesList());
-              shard.engine.put("k5", "new");
-              cluster.shard(3).engine.put("z5", "new");
-            });
+        .forEachRemaining(page -> {
+          assertThat(page.hasView() && !page.getMore()).isFalse();
+          all.addAll(page.getEntriesList());
+          shard.engine.put("k5", "new");
+          cluster.shard(3).engine.put("z5", "new");
+        });
     assertThat(texts(all)).hasSize(12).contains("k5=old");
     await()
         .until(() -> shard.engine.openViews.get() + cluster.shard(3).engine.openViews.get() == 0);
@@ -362,8 +361,7 @@ class ScanViewTest {
               public void onCompleted() {}
             });
     await()
-        .until(
-            () ->
-                cluster.node(1).services.views().pinned() > 0 && shard.engine.openViews.get() == 0);
+        .until(() ->
+            cluster.node(1).services.views().pinned() > 0 && shard.engine.openViews.get() == 0);
   }
 }

@@ -201,9 +201,8 @@ class ShardTransitTest {
     List<String> keys = new ArrayList<>();
     node.kv()
         .scan(request)
-        .forEachRemaining(
-            page ->
-                page.getEntriesList().forEach(entry -> keys.add(entry.getKey().toStringUtf8())));
+        .forEachRemaining(page ->
+            page.getEntriesList().forEach(entry -> keys.add(entry.getKey().toStringUtf8())));
     return keys;
   }
 }

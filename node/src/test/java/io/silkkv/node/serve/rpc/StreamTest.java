@@ -176,13 +176,12 @@ class StreamTest {
     List<StreamReply> refused = stream.next(3);
 
     assertThat(refused)
-        .allSatisfy(
-            reply -> {
-              assertThat(reply.getError().getReason()).isEqualTo(Reason.OVERLOADED);
-              assertThat(reply.getError().getApplied()).isEqualTo(Applied.NEVER);
-              assertThat(reply.getError().getRetryAfterMillis()).isPositive();
-              assertThat(reply.getError().getMessage()).contains("100");
-            });
+        .allSatisfy(reply -> {
+          assertThat(reply.getError().getReason()).isEqualTo(Reason.OVERLOADED);
+          assertThat(reply.getError().getApplied()).isEqualTo(Applied.NEVER);
+          assertThat(reply.getError().getRetryAfterMillis()).isPositive();
+          assertThat(reply.getError().getMessage()).contains("100");
+        });
     held.forEach(result -> result.complete(new CommandResult.Applied(1)));
     assertThat(stream.next(100)).allMatch(StreamReply::hasWrite);
     assertThat(node.services.callsInFlight()).isZero();

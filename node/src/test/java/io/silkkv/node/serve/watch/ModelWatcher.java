@@ -103,10 +103,9 @@ public final class ModelWatcher {
     WatchCursor cursor = update.hasOpened() ? update.getOpened() : before;
     List<WatchPosition> positions = new ArrayList<>(cursor.getPositionsList());
     for (WatchPosition newer : update.getPositionsList()) {
-      positions.removeIf(
-          old ->
-              KeyOrder.isBefore(old.getStart(), newer.getEnd())
-                  && KeyOrder.isBefore(newer.getStart(), old.getEnd()));
+      positions.removeIf(old ->
+          KeyOrder.isBefore(old.getStart(), newer.getEnd())
+              && KeyOrder.isBefore(newer.getStart(), old.getEnd()));
       positions.add(newer);
     }
     positions.sort(Comparator.comparing(WatchPosition::getStart, KeyOrder::compare));

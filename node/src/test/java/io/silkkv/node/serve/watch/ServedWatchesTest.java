@@ -115,21 +115,19 @@ class ServedWatchesTest {
 
   private static List<WatchChange> puts(List<WatchChange> changes, WatchedKeys keys) {
     return changes.stream()
-        .filter(
-            change ->
-                change.getEnd().isEmpty()
-                    && KeyOrder.inRange(change.getKey(), keys.start(), keys.end()))
+        .filter(change ->
+            change.getEnd().isEmpty()
+                && KeyOrder.inRange(change.getKey(), keys.start(), keys.end()))
         .toList();
   }
 
   private static List<Long> versions(List<List<WatchChange>> batches, ByteString key) {
     return batches.stream()
         .flatMap(List::stream)
-        .filter(
-            change ->
-                change.getEnd().isEmpty()
-                    ? change.getKey().equals(key)
-                    : KeyOrder.inRange(key, change.getKey(), change.getEnd()))
+        .filter(change ->
+            change.getEnd().isEmpty()
+                ? change.getKey().equals(key)
+                : KeyOrder.inRange(key, change.getKey(), change.getEnd()))
         .map(WatchChange::getVersion)
         .toList();
   }
@@ -304,14 +302,13 @@ class ServedWatchesTest {
             good.toBuilder().setPrefix(false), Reason.INVALID_ARGUMENT,
             good.toBuilder().setPositions(0, position.clone().setSequence(99)), Reason.HISTORY_LOST,
             good.toBuilder().setRecoveries(1), Reason.HISTORY_LOST);
-    bad.forEach(
-        (cursor, reason) -> {
-          ModelWatcher watcher = new ModelWatcher(cluster, "", true);
-          watcher.cursor = cursor.build();
-          watcher.connect("n1", PLENTY);
-          pass(1);
-          assertThat(watcher.error.getReason()).as("%s", cursor).isEqualTo(reason);
-        });
+    bad.forEach((cursor, reason) -> {
+      ModelWatcher watcher = new ModelWatcher(cluster, "", true);
+      watcher.cursor = cursor.build();
+      watcher.connect("n1", PLENTY);
+      pass(1);
+      assertThat(watcher.error.getReason()).as("%s", cursor).isEqualTo(reason);
+    });
   }
 
   @Test

@@ -73,11 +73,10 @@ public abstract class ControllerGroup implements AutoCloseable {
         Files.readAllLines(proc.resolve("mounts")).stream()
             .map(line -> line.split(" ", -1))
             .filter(fields -> fields.length > 3)
-            .filter(
-                fields ->
-                    own.isPresent()
-                        ? fields[2].equals("cgroup") && lists(fields[3], controller)
-                        : fields[2].equals("cgroup2"))
+            .filter(fields ->
+                own.isPresent()
+                    ? fields[2].equals("cgroup") && lists(fields[3], controller)
+                    : fields[2].equals("cgroup2"))
             .map(fields -> fields[1])
             .findFirst()
             .orElseThrow(() -> new IOException("no " + controller + " controller is mounted"));

@@ -252,13 +252,11 @@ final class ChaosCommand implements Callable<Integer> {
   private int call(CountDownLatch done) throws IOException, InterruptedException {
     if (list) {
       Nemeses.all()
-          .forEach(
-              kind ->
-                  console
-                      .out()
-                      .print(
-                          String.format(
-                              Locale.ROOT, "%-20s %s%n", kind.name(), kind.description())));
+          .forEach(kind ->
+              console
+                  .out()
+                  .print(
+                      String.format(Locale.ROOT, "%-20s %s%n", kind.name(), kind.description())));
       return ExitCode.OK;
     }
     if (profile.chosen() != null

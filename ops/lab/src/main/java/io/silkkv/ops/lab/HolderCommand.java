@@ -32,11 +32,10 @@ final class HolderCommand implements Callable<Integer> {
     Thread holder =
         new Thread(() -> Holder.run(cluster, console.nanoClock(), console.out()), "holder");
     holder.setDaemon(true);
-    holder.setUncaughtExceptionHandler(
-        (thread, failure) -> {
-          failure.printStackTrace(console.err());
-          Runtime.getRuntime().halt(ExitCode.FAULT);
-        });
+    holder.setUncaughtExceptionHandler((thread, failure) -> {
+      failure.printStackTrace(console.err());
+      Runtime.getRuntime().halt(ExitCode.FAULT);
+    });
     holder.start();
     // The input ends when the parent does.
     console.in().transferTo(OutputStream.nullOutputStream());

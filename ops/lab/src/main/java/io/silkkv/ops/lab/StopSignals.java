@@ -20,19 +20,18 @@ final class StopSignals {
   private final AtomicInteger exitCode = new AtomicInteger();
 
   void beforeExit(Runnable task) {
-    EXIT_CODES.forEach(
-        (signal, code) ->
-            handle(
-                signal,
-                () -> {
-                  if (exitCode.compareAndSet(0, code)) {
-                    try {
-                      task.run();
-                    } finally {
-                      System.exit(code);
-                    }
-                  }
-                }));
+    EXIT_CODES.forEach((signal, code) ->
+        handle(
+            signal,
+            () -> {
+              if (exitCode.compareAndSet(0, code)) {
+                try {
+                  task.run();
+                } finally {
+                  System.exit(code);
+                }
+              }
+            }));
   }
 
   /** The exit code of the signal, if one has come. */

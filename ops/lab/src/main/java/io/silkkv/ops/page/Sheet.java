@@ -33,11 +33,10 @@ public final class Sheet {
     List<Cell> row =
         Stream.of(cells)
             .<Object>flatMap(cell -> cell instanceof List<?> many ? many.stream() : Stream.of(cell))
-            .map(
-                cell ->
-                    cell instanceof Cell statistic
-                        ? statistic
-                        : new Cell(0, cell.toString(), List.of()))
+            .map(cell ->
+                cell instanceof Cell statistic
+                    ? statistic
+                    : new Cell(0, cell.toString(), List.of()))
             .toList();
     if (row.size() != titles.size()) {
       throw new IllegalArgumentException(row.size() + " cells for the columns " + titles);

@@ -82,18 +82,16 @@ class SmallMessagesClientTest extends TransactionFixture {
     long began = world.now();
     CompletableFuture<Duration> took = new CompletableFuture<>();
     calls.add(took);
-    application.run(
-        () -> {
-          var unused =
-              call.get()
-                  .whenComplete(
-                      (result, failure) -> {
-                        if (failure == null) {
-                          took.complete(world.since(began));
-                        } else {
-                          took.completeExceptionally(failure);
-                        }
-                      });
-        });
+    application.run(() -> {
+      var unused =
+          call.get()
+              .whenComplete((result, failure) -> {
+                if (failure == null) {
+                  took.complete(world.since(began));
+                } else {
+                  took.completeExceptionally(failure);
+                }
+              });
+    });
   }
 }

@@ -62,16 +62,16 @@ class JavaSamplesIT {
         Files.writeString(
             dir.resolve("node.yaml"),
             """
-      cluster:
-        id: 6f1c2a4e-0000-4000-8000-000000000044
-        bootstrap: true
-        shards: 3
-        split-at: [m, user/1/m]
-        nodes:
-          - {id: n1, address: "127.0.0.1:%d", raft-address: "127.0.0.1:%d", http-address: "127.0.0.1:%d"}
-      node: {id: n1, data-dir: "%s"}
-      io: {policy: none}
-      """
+            cluster:
+              id: 6f1c2a4e-0000-4000-8000-000000000044
+              bootstrap: true
+              shards: 3
+              split-at: [m, user/1/m]
+              nodes:
+                - {id: n1, address: "127.0.0.1:%d", raft-address: "127.0.0.1:%d", http-address: "127.0.0.1:%d"}
+            node: {id: n1, data-dir: "%s"}
+            io: {policy: none}
+            """
                 .formatted(port, port + 1, port + 2, dir.resolve("data")));
     AutoCloseable node = GuestNode.start(config, List.of(), new CompletableFuture<>());
     try (node;

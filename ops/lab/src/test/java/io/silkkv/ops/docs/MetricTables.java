@@ -46,17 +46,15 @@ final class MetricTables {
     Map<String, List<List<String>>> sections = new LinkedHashMap<>();
     SECTIONS.forEach(section -> sections.put(section.getKey(), new ArrayList<>()));
     meanings(root)
-        .forEach(
-            (name, meaning) ->
-                sections
-                    .computeIfAbsent(sectionOf(name), other -> new ArrayList<>())
-                    .add(List.of(Markdown.code("silkkv_" + name), Markdown.plain(meaning))));
+        .forEach((name, meaning) ->
+            sections
+                .computeIfAbsent(sectionOf(name), other -> new ArrayList<>())
+                .add(List.of(Markdown.code("silkkv_" + name), Markdown.plain(meaning))));
     Markdown page = new Markdown();
-    sections.forEach(
-        (heading, rows) -> {
-          page.block("## " + heading);
-          page.table(List.of("Metric", "Meaning"), rows);
-        });
+    sections.forEach((heading, rows) -> {
+      page.block("## " + heading);
+      page.table(List.of("Metric", "Meaning"), rows);
+    });
     return page.toString();
   }
 

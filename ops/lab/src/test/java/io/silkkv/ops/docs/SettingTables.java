@@ -20,11 +20,10 @@ final class SettingTables {
       sections.computeIfAbsent(section, first -> new ArrayList<>()).add(row(setting));
     }
     Markdown page = new Markdown();
-    sections.forEach(
-        (section, rows) -> {
-          page.block("## " + section);
-          page.table(List.of("Key", "Value", "Default", "Meaning"), rows);
-        });
+    sections.forEach((section, rows) -> {
+      page.block("## " + section);
+      page.table(List.of("Key", "Value", "Default", "Meaning"), rows);
+    });
     page.block("## Options of io.policy");
     page.block(
         "The policy `silk` takes options, as in"

@@ -29,12 +29,11 @@ class BenchClusterIT {
 
     assertThat(bench.report().rows())
         .hasSize(8)
-        .allSatisfy(
-            row -> {
-              assertThat(row.statistic(Metric.OPS_PER_S).value()).isPositive();
-              assertThat(row.statistic(Metric.ERRORS).value()).isZero();
-              assertThat(row.invalid()).contains("fewer than 3 rounds");
-            });
+        .allSatisfy(row -> {
+          assertThat(row.statistic(Metric.OPS_PER_S).value()).isPositive();
+          assertThat(row.statistic(Metric.ERRORS).value()).isZero();
+          assertThat(row.invalid()).contains("fewer than 3 rounds");
+        });
     assertThat(bench.report().systems().get(1).options().get("settings"))
         .contains("cluster.lease-reads=true");
     assertThat(bench.markdown()).contains("| get | silkkv-same | † |");

@@ -25,7 +25,19 @@ class ChaosContainersIT {
   @Test
   @Tag("soak")
   void containersKeepEveryPromiseThroughTheOtherFaults(@TempDir Path dir) throws Exception {
-    run(dir, "kill", "stop", "partition-minority", "partition-one-way", "partition-bridge", "isolate", "slow-disk", "dead-disk", "slow-cpu", "little-memory", "rolling-restart");
+    run(
+        dir,
+        "kill",
+        "stop",
+        "partition-minority",
+        "partition-one-way",
+        "partition-bridge",
+        "isolate",
+        "slow-disk",
+        "dead-disk",
+        "slow-cpu",
+        "little-memory",
+        "rolling-restart");
   }
 
   private void run(Path dir, String... nemeses) throws Exception {

@@ -147,9 +147,8 @@ final class Incidents {
     CompletableFuture<?> call =
         number % 4 == 0 ? steady.async().get(key) : steady.async().put(key, VALUE);
     var unused =
-        call.whenComplete(
-            (result, failure) ->
-                slowestNanos.accumulateAndGet(System.nanoTime() - began, Math::max));
+        call.whenComplete((result, failure) ->
+            slowestNanos.accumulateAndGet(System.nanoTime() - began, Math::max));
   }
 
   /** A period has whole intervals, so the quick calls must reach one beyond each end. */
@@ -182,11 +181,10 @@ final class Incidents {
         thread ->
             cluster
                 .client()
-                .transact(
-                    tx -> {
-                      tx.put(HOT_KEY, tx.get(HOT_KEY).isPresent() ? VALUE : "");
-                      return true;
-                    }));
+                .transact(tx -> {
+                  tx.put(HOT_KEY, tx.get(HOT_KEY).isPresent() ? VALUE : "");
+                  return true;
+                }));
   }
 
   private void collectGarbage(String leader) throws Exception {
@@ -297,16 +295,15 @@ final class Incidents {
     AtomicBoolean over = new AtomicBoolean();
     ExecutorService threads = Executors.newFixedThreadPool(count);
     for (int thread : IntStream.range(0, count).toArray()) {
-      threads.execute(
-          () -> {
-            while (!over.get()) {
-              try {
-                step.accept(thread);
-              } catch (KvException refused) {
-                // That is what the fault is for.
-              }
-            }
-          });
+      threads.execute(() -> {
+        while (!over.get()) {
+          try {
+            step.accept(thread);
+          } catch (KvException refused) {
+            // That is what the fault is for.
+          }
+        }
+      });
     }
     pause(FAULT);
     over.set(true);

@@ -82,16 +82,15 @@ class OverloadIT {
 
     assertThat(lines)
         .hasSize(3)
-        .allSatisfy(
-            line -> {
-              String[] figures = line.split(" ", -1);
-              assertThat(Double.parseDouble(figures[2]))
-                  .as("goodput")
-                  .isGreaterThan(0.4 * Double.parseDouble(figures[1]));
-              assertThat(Double.parseDouble(figures[3]))
-                  .as("successes afterwards")
-                  .isGreaterThanOrEqualTo(0.99);
-              assertThat(figures[4]).as("the lock is held").isEqualTo("true");
-            });
+        .allSatisfy(line -> {
+          String[] figures = line.split(" ", -1);
+          assertThat(Double.parseDouble(figures[2]))
+              .as("goodput")
+              .isGreaterThan(0.4 * Double.parseDouble(figures[1]));
+          assertThat(Double.parseDouble(figures[3]))
+              .as("successes afterwards")
+              .isGreaterThanOrEqualTo(0.99);
+          assertThat(figures[4]).as("the lock is held").isEqualTo("true");
+        });
   }
 }

@@ -113,11 +113,10 @@ class WhyIT {
     List<JsonObject> calls =
         list(Invocation.silkkv("slow", "--limit", 2000, "--json", cluster), "calls");
     assertThat(calls)
-        .anyMatch(
-            call ->
-                call.toString().contains("\"trace\":\"" + Incidents.TRACE_ID)
-                    && call.get("client").getAsString().startsWith("127.0.0.")
-                    && call.has("shard"));
+        .anyMatch(call ->
+            call.toString().contains("\"trace\":\"" + Incidents.TRACE_ID)
+                && call.get("client").getAsString().startsWith("127.0.0.")
+                && call.has("shard"));
     assertThat(calls.toString()).contains("\"leader\":", "\"cpu\":", "\"gc\":", "\"log_sync\":");
     Invocation.silkkv("slow", cluster).ends(0, "MOSTLY");
   }

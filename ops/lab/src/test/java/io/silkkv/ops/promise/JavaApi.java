@@ -65,9 +65,8 @@ final class JavaApi {
         .filter(method -> !Modifier.isStatic(method.getModifiers()))
         .filter(method -> !method.getName().matches("equals|hashCode|toString"))
         .filter(method -> isOffered(method.getDeclaringClass().getName()))
-        .map(
-            method ->
-                method.toGenericString().replace(method.getDeclaringClass().getName() + ".", ""));
+        .map(method ->
+            method.toGenericString().replace(method.getDeclaringClass().getName() + ".", ""));
   }
 
   private static List<String> abstractMethods(Class<?> type) {

@@ -25,13 +25,12 @@ final class StarterApi {
     return new ClassFileImporter()
         .importPackages("io.silkkv.spring").stream()
             .filter(StarterApi::isPublic)
-            .flatMap(
-                type ->
-                    Stream.concat(
-                        Stream.of(type.getName()),
-                        type.getMethods().stream()
-                            .filter(StarterApi::isPublic)
-                            .map(JavaMethod::getFullName)));
+            .flatMap(type ->
+                Stream.concat(
+                    Stream.of(type.getName()),
+                    type.getMethods().stream()
+                        .filter(StarterApi::isPublic)
+                        .map(JavaMethod::getFullName)));
   }
 
   private static boolean isPublic(HasModifiers member) {
@@ -49,9 +48,8 @@ final class StarterApi {
           .stream()
           .map(JsonElement::getAsJsonObject)
           .filter(property -> property.has("description"))
-          .map(
-              property ->
-                  property.get("name").getAsString() + ": " + property.get("type").getAsString());
+          .map(property ->
+              property.get("name").getAsString() + ": " + property.get("type").getAsString());
     }
   }
 }

@@ -129,17 +129,16 @@ public final class BackupCatalog implements AutoCloseable {
     Map<String, String> unreadable = new TreeMap<>();
     for (String id : ids().stream().filter(each -> !going.contains(each)).toList()) {
       tryRead(id, problem -> unreadable.put(id, problem))
-          .map(
-              it ->
-                  new Summary(
-                      id,
-                      it.taken(),
-                      it.clusterId(),
-                      it.incarnationId(),
-                      it.shards().size(),
-                      it.bytes(),
-                      new RangeSequences(it),
-                      it.spacing()))
+          .map(it ->
+              new Summary(
+                  id,
+                  it.taken(),
+                  it.clusterId(),
+                  it.incarnationId(),
+                  it.shards().size(),
+                  it.bytes(),
+                  new RangeSequences(it),
+                  it.spacing()))
           .ifPresent(backups::add);
     }
     if (!unreadable.isEmpty()) {

@@ -82,11 +82,8 @@ final class BackupLock implements AutoCloseable {
      */
     boolean held(Kind kind, String id) {
       return all.stream()
-          .anyMatch(
-              lock ->
-                  lock.name().startsWith(kind.name())
-                      && lock.name().endsWith(id)
-                      && !expired(lock));
+          .anyMatch(lock ->
+              lock.name().startsWith(kind.name()) && lock.name().endsWith(id) && !expired(lock));
     }
 
     private boolean expired(ObjectStore.Item lock) {

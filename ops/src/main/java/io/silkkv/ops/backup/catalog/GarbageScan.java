@@ -138,12 +138,11 @@ final class GarbageScan {
               run, locks.held(BackupLock.Kind.FOLLOW, run) ? 0 : Long.MAX_VALUE));
     }
     List<ObjectStore.Range> ranges = new ArrayList<>();
-    ends.forEach(
-        (run, end) -> {
-          if (end > 0) {
-            ranges.add(SegmentId.range(run, 0, end - 1));
-          }
-        });
+    ends.forEach((run, end) -> {
+      if (end > 0) {
+        ranges.add(SegmentId.range(run, 0, end - 1));
+      }
+    });
     catalog
         .store()
         .scan(

@@ -122,11 +122,10 @@ final class MarkedStore implements ObjectStore {
 
   private void confirm(Change change) throws IOException {
     var unused =
-        confirmed(
-            () -> {
-              change.run();
-              return change;
-            });
+        confirmed(() -> {
+          change.run();
+          return change;
+        });
   }
 
   @Override

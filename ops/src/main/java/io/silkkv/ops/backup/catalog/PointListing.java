@@ -25,13 +25,11 @@ public final class PointListing {
         PointName.FOLDER,
         name ->
             PointName.parse(name)
-                .ifPresent(
-                    point ->
-                        found
-                            .computeIfAbsent(
-                                PointSequence.sharedBy(point),
-                                unused -> new PointSequence.Builder())
-                            .add(point)));
+                .ifPresent(point ->
+                    found
+                        .computeIfAbsent(
+                            PointSequence.sharedBy(point), unused -> new PointSequence.Builder())
+                        .add(point)));
     return new PointListing(
         found.entrySet().stream()
             .map(each -> each.getValue().build(each.getKey()))

@@ -49,16 +49,15 @@ public record PointName(
   public static Optional<PointName> parse(String name) {
     return Optional.of(NAME.matcher(name))
         .filter(Matcher::matches)
-        .map(
-            parts ->
-                new PointName(
-                    parts.group(1),
-                    parts.group(2),
-                    Long.parseLong(parts.group(3)),
-                    Instant.ofEpochMilli(Long.parseLong(parts.group(4))),
-                    Duration.ofMillis(Long.parseLong(parts.group(5))),
-                    parts.group(6),
-                    parts.group(7) != null));
+        .map(parts ->
+            new PointName(
+                parts.group(1),
+                parts.group(2),
+                Long.parseLong(parts.group(3)),
+                Instant.ofEpochMilli(Long.parseLong(parts.group(4))),
+                Duration.ofMillis(Long.parseLong(parts.group(5))),
+                parts.group(6),
+                parts.group(7) != null));
   }
 
   String path() {

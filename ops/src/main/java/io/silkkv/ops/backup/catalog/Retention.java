@@ -79,10 +79,9 @@ public record Retention(int last, Duration within) {
   private static Map<String, Instant> reachOfBases(PointListing points) {
     Map<String, Instant> reach = new HashMap<>();
     for (PointSequence strand : points.strands()) {
-      strand.forEach(
-          point ->
-              reach.merge(
-                  point.base(), point.reach(), BinaryOperator.maxBy(Comparator.naturalOrder())));
+      strand.forEach(point ->
+          reach.merge(
+              point.base(), point.reach(), BinaryOperator.maxBy(Comparator.naturalOrder())));
     }
     return reach;
   }
@@ -135,10 +134,9 @@ public record Retention(int last, Duration within) {
       boolean inUse =
           history
               .replacing(base)
-              .noneMatch(
-                  newer ->
-                      reach.containsKey(newer.id())
-                          || newer.taken().isAfter(end.plus(BackupHistory.CLOCK_TOLERANCE)));
+              .noneMatch(newer ->
+                  reach.containsKey(newer.id())
+                      || newer.taken().isAfter(end.plus(BackupHistory.CLOCK_TOLERANCE)));
       if (promised || inUse) {
         needed.add(base.id());
       }
@@ -165,11 +163,10 @@ public record Retention(int last, Duration within) {
       BackupCatalog catalog, BackupHistory history, String cluster, PointName latest) {
     Optional<RangeSequences> reached = catalog.archive().tryRead(latest).map(RangeSequences::new);
     return history.backups().stream()
-        .anyMatch(
-            backup ->
-                backup.incarnationId().equals(cluster)
-                    && backup.taken().isAfter(latest.reach().plus(BackupHistory.CLOCK_TOLERANCE))
-                    && reached.map(backup.sequences()::covers).orElse(true));
+        .anyMatch(backup ->
+            backup.incarnationId().equals(cluster)
+                && backup.taken().isAfter(latest.reach().plus(BackupHistory.CLOCK_TOLERANCE))
+                && reached.map(backup.sequences()::covers).orElse(true));
   }
 
   /** Reads each description at most once. */

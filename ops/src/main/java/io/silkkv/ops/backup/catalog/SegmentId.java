@@ -37,12 +37,11 @@ record SegmentId(String run, long number) {
     static Optional<Listed> of(ObjectStore.Item item) {
       return Optional.of(NAME.matcher(item.name()))
           .filter(Matcher::matches)
-          .map(
-              parts ->
-                  new Listed(
-                      new SegmentId(parts.group(1), Long.parseLong(parts.group(2))),
-                      Long.parseLong(parts.group(3)),
-                      item.bytes()));
+          .map(parts ->
+              new Listed(
+                  new SegmentId(parts.group(1), Long.parseLong(parts.group(2))),
+                  Long.parseLong(parts.group(3)),
+                  item.bytes()));
     }
 
     String path() {

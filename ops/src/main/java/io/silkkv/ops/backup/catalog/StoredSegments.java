@@ -63,19 +63,18 @@ final class StoredSegments {
   void load() {
     List<Page> pages = new ArrayList<>();
     List<ObjectStore.Range> ranges = new ArrayList<>();
-    runs.forEach(
-        (id, run) -> {
-          run.bytes = new int[Math.toIntExact(run.end - run.first)];
-          run.highest = new long[run.bytes.length];
-          Arrays.fill(run.bytes, ABSENT);
-          if (run.needsListing) {
-            ranges.add(SegmentId.range(id, run.first, run.end - 1));
-          } else {
-            for (long first = run.first; first < run.end; first += PAGE) {
-              pages.add(new Page(id, first, Math.min(run.end, first + PAGE)));
-            }
-          }
-        });
+    runs.forEach((id, run) -> {
+      run.bytes = new int[Math.toIntExact(run.end - run.first)];
+      run.highest = new long[run.bytes.length];
+      Arrays.fill(run.bytes, ABSENT);
+      if (run.needsListing) {
+        ranges.add(SegmentId.range(id, run.first, run.end - 1));
+      } else {
+        for (long first = run.first; first < run.end; first += PAGE) {
+          pages.add(new Page(id, first, Math.min(run.end, first + PAGE)));
+        }
+      }
+    });
     new ParallelFetch(catalog.runtime())
         .forEach(
             pages,
@@ -137,10 +136,8 @@ final class StoredSegments {
   /** All that are wanted, whether they exist or not. */
   List<SegmentId> wanted() {
     List<SegmentId> ids = new ArrayList<>();
-    runs.forEach(
-        (id, run) ->
-            LongStream.range(run.first, run.end)
-                .forEach(number -> ids.add(new SegmentId(id, number))));
+    runs.forEach((id, run) ->
+        LongStream.range(run.first, run.end).forEach(number -> ids.add(new SegmentId(id, number))));
     return ids;
   }
 

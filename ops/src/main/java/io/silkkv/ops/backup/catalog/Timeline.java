@@ -192,12 +192,11 @@ public final class Timeline {
     Archive archive = catalog.archive();
     return archive
         .tryRead(last)
-        .or(
-            () ->
-                archive.pointsOn(last.base()).stream()
-                    .sorted(PointName.ORDER.reversed())
-                    .flatMap(name -> archive.tryRead(name).stream())
-                    .findFirst());
+        .or(() ->
+            archive.pointsOn(last.base()).stream()
+                .sorted(PointName.ORDER.reversed())
+                .flatMap(name -> archive.tryRead(name).stream())
+                .findFirst());
   }
 
   /** The last date of any backup or point. */
@@ -290,10 +289,8 @@ public final class Timeline {
         + where
         + backups.stream()
             .filter(backup -> incarnationId == null || backup.incarnationId().equals(incarnationId))
-            .filter(
-                backup ->
-                    !backup.taken().isAfter(time)
-                        && backup.taken().isAfter(before.orElse(Instant.MIN)))
+            .filter(backup ->
+                !backup.taken().isAfter(time) && backup.taken().isAfter(before.orElse(Instant.MIN)))
             .max(Comparator.comparing(BackupCatalog.Summary::taken))
             .map(backup -> "; the last state before it is --backup " + backup.id())
             .orElse("");

@@ -155,12 +155,11 @@ final class BaseBackups implements AutoCloseable {
         || archiver.chain().getRangeDeleteBytes() > RANGE_DELETE_BYTES
         || archiver
             .sinceIngestAfter(present)
-            .filter(
-                quiet ->
-                    quiet.compareTo(options.retryPause()) >= 0
-                        || rested.compareTo(
-                                options.interval().multipliedBy(POINTS_PER_BASE_IN_AN_INGEST))
-                            >= 0)
+            .filter(quiet ->
+                quiet.compareTo(options.retryPause()) >= 0
+                    || rested.compareTo(
+                            options.interval().multipliedBy(POINTS_PER_BASE_IN_AN_INGEST))
+                        >= 0)
             .isPresent();
   }
 

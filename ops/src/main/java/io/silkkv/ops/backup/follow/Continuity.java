@@ -47,13 +47,12 @@ public record Continuity(Set<String> processIds, Set<String> losses) {
   static Continuity read(AdminClient admin, ShardMap map) throws InterruptedException {
     Map<String, Future<GetContinuityResponse>> calls = new TreeMap<>();
     map.nodes()
-        .forEach(
-            node ->
-                calls.put(
-                    node.nodeId(),
-                    BackupGrpc.newFutureStub(admin.channel(node))
-                        .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
-                        .getContinuity(GetContinuityRequest.getDefaultInstance())));
+        .forEach(node ->
+            calls.put(
+                node.nodeId(),
+                BackupGrpc.newFutureStub(admin.channel(node))
+                    .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
+                    .getContinuity(GetContinuityRequest.getDefaultInstance())));
     Set<String> answered = new HashSet<>();
     Set<String> processIds = new HashSet<>();
     Set<String> losses = new HashSet<>();

@@ -19,12 +19,11 @@ import java.util.function.LongSupplier;
  */
 final class StallLimit implements AutoCloseable {
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "silkkv-s3");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "silkkv-s3");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   /** For a call that shows no progress before it ends. */
   <T> T call(Callable<T> call, Duration limit) throws IOException, TimeoutException {

@@ -93,12 +93,11 @@ public final class ClusterClock {
     return Stream.of(earliest(), latest())
         .filter(time -> Duration.between(own, time).abs().compareTo(WORTH_A_WARNING) > 0)
         .findFirst()
-        .map(
-            time ->
-                "this machine's clock shows "
-                    + Instant.ofEpochSecond(own.getEpochSecond())
-                    + ", but the cluster's shows "
-                    + Instant.ofEpochSecond(time.getEpochSecond())
-                    + "; correct the wrong one");
+        .map(time ->
+            "this machine's clock shows "
+                + Instant.ofEpochSecond(own.getEpochSecond())
+                + ", but the cluster's shows "
+                + Instant.ofEpochSecond(time.getEpochSecond())
+                + "; correct the wrong one");
   }
 }

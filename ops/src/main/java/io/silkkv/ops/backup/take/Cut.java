@@ -105,10 +105,8 @@ final class Cut implements AutoCloseable {
 
   private void pin(Map<Long, Long> marks, Duration wait) throws InterruptedException {
     Map<CutNode, CutNode.Call<PinCutResponse>> calls = new LinkedHashMap<>();
-    pinned.forEach(
-        (node, shards) ->
-            calls.put(
-                node, node.pin(shards.stream().map(shard -> at(marks, shard)).toList(), wait)));
+    pinned.forEach((node, shards) ->
+        calls.put(node, node.pin(shards.stream().map(shard -> at(marks, shard)).toList(), wait)));
     settle(calls.values());
     for (var call : calls.entrySet()) {
       CutNode node = call.getKey();

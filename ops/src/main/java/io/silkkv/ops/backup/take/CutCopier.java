@@ -63,12 +63,11 @@ final class CutCopier {
   List<Backup.Shard> run(BackupRun.Watcher watcher) throws InterruptedException {
     List<Shard> shards = cut.map().shards();
     ExecutorService threads =
-        Executors.newCachedThreadPool(
-            task -> {
-              Thread thread = new Thread(task, "silkkv-backup");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newCachedThreadPool(task -> {
+          Thread thread = new Thread(task, "silkkv-backup");
+          thread.setDaemon(true);
+          return thread;
+        });
     try {
       CompletionService<?> tasks = start(threads);
       while (finished.size() < shards.size()) {
@@ -92,25 +91,22 @@ final class CutCopier {
   private CompletionService<?> start(Executor threads) {
     CompletionService<CutNode> tasks = new ExecutorCompletionService<>(threads);
     cut.pinned()
-        .forEach(
-            (node, shards) -> {
-              CountDownLatch done = new CountDownLatch(1);
-              var unusedCopy =
-                  tasks.submit(
-                      () -> {
-                        copyShards(node, shards);
-                        done.countDown();
-                        return node;
-                      });
-              var unusedRenewal =
-                  tasks.submit(
-                      () -> {
-                        while (!done.await(RENEW_SECONDS, TimeUnit.SECONDS)) {
-                          node.renew().awaitWithRetries();
-                        }
-                        return node;
-                      });
-            });
+        .forEach((node, shards) -> {
+          CountDownLatch done = new CountDownLatch(1);
+          var unusedCopy =
+              tasks.submit(() -> {
+                copyShards(node, shards);
+                done.countDown();
+                return node;
+              });
+          var unusedRenewal =
+              tasks.submit(() -> {
+                while (!done.await(RENEW_SECONDS, TimeUnit.SECONDS)) {
+                  node.renew().awaitWithRetries();
+                }
+                return node;
+              });
+        });
     return tasks;
   }
 

@@ -111,12 +111,11 @@ public record PointCutter(
       }
     }
     return cut.map().shards().stream()
-        .map(
-            shard ->
-                RestorePoint.Shard.newBuilder()
-                    .setStart(shard.start())
-                    .setView(Objects.requireNonNull(views.get(shard.shardId())))
-                    .build())
+        .map(shard ->
+            RestorePoint.Shard.newBuilder()
+                .setStart(shard.start())
+                .setView(Objects.requireNonNull(views.get(shard.shardId())))
+                .build())
         .toList();
   }
 

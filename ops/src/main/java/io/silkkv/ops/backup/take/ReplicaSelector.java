@@ -41,9 +41,8 @@ final class ReplicaSelector {
     cluster
         .shards()
         .shards()
-        .forEach(
-            shard ->
-                before.put(shard.start(), cluster.leaders().getOrDefault(shard.shardId(), "")));
+        .forEach(shard ->
+            before.put(shard.start(), cluster.leaders().getOrDefault(shard.shardId(), "")));
   }
 
   String nodeOf(Shard shard) {
@@ -59,9 +58,8 @@ final class ReplicaSelector {
             .filter(replica -> replica.role() != ReplicaRef.Role.LEARNER)
             .map(ReplicaRef::nodeId)
             .toList(),
-        Comparator.comparing(
-                (String node) ->
-                    strikes.getOrDefault(new Source(shard.shardId(), node), 0) / STRIKES)
+        Comparator.comparing((String node) ->
+                strikes.getOrDefault(new Source(shard.shardId(), node), 0) / STRIKES)
             .thenComparing(node -> last == null || !node.equals(last.getValue()))
             .thenComparing(nodes::indexOf));
   }

@@ -107,11 +107,10 @@ class BackupCatalogTest extends CatalogContract {
     Backup.File file = take("c", "frozen").files().get(0);
     ObjectStore.Item frozen = new ObjectStore.Item(file.sha256(), file.bytes(), now, true);
     catalog =
-        through(
-            (method, arguments) ->
-                method.getName().equals("list") && arguments[0].equals("files")
-                    ? List.of(frozen)
-                    : method.invoke(store, arguments));
+        through((method, arguments) ->
+            method.getName().equals("list") && arguments[0].equals("files")
+                ? List.of(frozen)
+                : method.invoke(store, arguments));
 
     try (BackupWriter writer = begin()) {
       assertThat(writer.has(file)).isFalse();
@@ -136,13 +135,12 @@ class BackupCatalogTest extends CatalogContract {
   void aBackupThatStallsWhileAPruneTakesItsFilesDoesNotCommit() {
     BackupCatalog other = catalog;
     catalog =
-        intercepted(
-            call -> {
-              if (call.matches("put.backups/.*json.*")) {
-                age("locks");
-                assertThat(new Pruning(other, List.of()).run()).contains(new Pruning.Garbage(1, 4));
-              }
-            });
+        intercepted(call -> {
+          if (call.matches("put.backups/.*json.*")) {
+            age("locks");
+            assertThat(new Pruning(other, List.of()).run()).contains(new Pruning.Garbage(1, 4));
+          }
+        });
     assertThatThrownBy(() -> take("c", "lost")).hasMessageContaining("deleted during the backup");
     assertThat(catalog.ids()).isEmpty();
   }
@@ -151,12 +149,11 @@ class BackupCatalogTest extends CatalogContract {
   void aPruneThatStallsDeletesNoMoreFiles() throws IOException {
     Backup old = take("c", "one", "two");
     BackupCatalog stalling =
-        intercepted(
-            call -> {
-              if (call.startsWith("delete[files/")) {
-                now = now.plus(BackupLock.EXPIRY);
-              }
-            });
+        intercepted(call -> {
+          if (call.startsWith("delete[files/")) {
+            now = now.plus(BackupLock.EXPIRY);
+          }
+        });
     assertThatThrownBy(new Pruning(stalling, List.of(old.id()))::run)
         .hasMessageContaining("not renewed");
     assertThat(store.list("files")).hasSize(1);
@@ -191,12 +188,11 @@ class BackupCatalogTest extends CatalogContract {
     Backup old = take("c", "shared", "old");
     BackupCatalog plain = catalog;
     catalog =
-        intercepted(
-            call ->
-                assertThat(plain.ids())
-                    .isNotEmpty()
-                    .flatMap(new Verification(plain, bytes -> {})::problems)
-                    .isEmpty());
+        intercepted(call ->
+            assertThat(plain.ids())
+                .isNotEmpty()
+                .flatMap(new Verification(plain, bytes -> {})::problems)
+                .isEmpty());
     Backup next = take("c", "shared", "new");
     assertThat(new Pruning(catalog, List.of(old.id())).run()).isPresent();
     assertThat(catalog.ids()).containsExactly(next.id());
@@ -210,13 +206,12 @@ class BackupCatalogTest extends CatalogContract {
 
   private BackupCatalog intercepted(Consumer<String> before) {
     Thread test = Thread.currentThread();
-    return through(
-        (method, arguments) -> {
-          if (Thread.currentThread().equals(test)) {
-            before.accept(method.getName() + Arrays.toString(arguments));
-          }
-          return method.invoke(store, arguments);
-        });
+    return through((method, arguments) -> {
+      if (Thread.currentThread().equals(test)) {
+        before.accept(method.getName() + Arrays.toString(arguments));
+      }
+      return method.invoke(store, arguments);
+    });
   }
 
   private interface Calls {

@@ -139,10 +139,9 @@ public abstract class CatalogContract {
 
   BackupWriter begin() {
     now = now.plus(Duration.ofDays(1));
-    return catalog.begin(
-        notice -> {
-          throw new AssertionError(notice);
-        });
+    return catalog.begin(notice -> {
+      throw new AssertionError(notice);
+    });
   }
 
   Backup take(String cluster, String... contents) {

@@ -52,16 +52,14 @@ class ArchiveSimulationTest {
       long seed = first + i;
       Promises promises = new ArchiveSimulation(seed, scratch, trace).run();
       restores += promises.restores;
-      promises.findings.forEach(
-          (kind, detail) ->
-              findings
-                  .computeIfAbsent(kind, unused -> new ArrayList<>())
-                  .add("seed " + seed + " " + detail));
+      promises.findings.forEach((kind, detail) ->
+          findings
+              .computeIfAbsent(kind, unused -> new ArrayList<>())
+              .add("seed " + seed + " " + detail));
     }
-    findings.forEach(
-        (kind, found) ->
-            System.err.println(
-                kind + ", in " + found.size() + " of " + seeds + " seeds; first " + found.get(0)));
+    findings.forEach((kind, found) ->
+        System.err.println(
+            kind + ", in " + found.size() + " of " + seeds + " seeds; first " + found.get(0)));
     assertThat(findings.keySet()).isEmpty();
     assertThat(restores).isGreaterThan(10 * seeds);
   }

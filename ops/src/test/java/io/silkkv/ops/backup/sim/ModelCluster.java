@@ -240,12 +240,11 @@ final class ModelCluster implements FollowedCluster {
   private static byte[] image(Cut cut, int shard) {
     StringBuilder lines = new StringBuilder();
     cut.state()
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(SHARDS.get(shard))) {
-                lines.append(key + " " + value.text() + " " + millisLeft(value, cut) + "\n");
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.startsWith(SHARDS.get(shard))) {
+            lines.append(key + " " + value.text() + " " + millisLeft(value, cut) + "\n");
+          }
+        });
     return lines.toString().getBytes(UTF_8);
   }
 

@@ -161,10 +161,8 @@ final class Promises {
   /** The times that {@code list} calls restorable or partial. */
   static List<TimelineSpan> offers(BackupCatalog catalog) {
     return Timeline.of(catalog).spans().stream()
-        .filter(
-            span ->
-                span.kind() == TimelineSpan.Kind.RESTORABLE
-                    || span.kind() == TimelineSpan.Kind.PARTIAL)
+        .filter(span ->
+            span.kind() == TimelineSpan.Kind.RESTORABLE || span.kind() == TimelineSpan.Kind.PARTIAL)
         .toList();
   }
 
@@ -183,18 +181,17 @@ final class Promises {
   /** Restores the ends of all offered spans, a time within each, and the latest point. */
   void checkOffers(List<ModelCluster> clusters) {
     var unused =
-        observe(
-            catalog -> {
-              for (TimelineSpan offer : offers(catalog)) {
-                long millis = Duration.between(offer.from(), offer.to()).toMillis();
-                Instant within = offer.from().plusMillis(random.nextLong(millis + 1));
-                Stream.of(offer.from(), within, offer.to())
-                    .distinct()
-                    .forEach(time -> checkOffer(catalog, offer, time));
-              }
-              clusters.forEach(cluster -> checkLatest(catalog, cluster));
-              return catalog;
-            });
+        observe(catalog -> {
+          for (TimelineSpan offer : offers(catalog)) {
+            long millis = Duration.between(offer.from(), offer.to()).toMillis();
+            Instant within = offer.from().plusMillis(random.nextLong(millis + 1));
+            Stream.of(offer.from(), within, offer.to())
+                .distinct()
+                .forEach(time -> checkOffer(catalog, offer, time));
+          }
+          clusters.forEach(cluster -> checkLatest(catalog, cluster));
+          return catalog;
+        });
   }
 
   private void checkOffer(BackupCatalog catalog, TimelineSpan offer, Instant time) {
@@ -249,20 +246,19 @@ final class Promises {
   /** Once all is calm, the present must be restorable. */
   void checkFresh(ModelCluster cluster, String prefix, String kind) {
     var unused =
-        observe(
-            catalog -> {
-              try (var chosen = choose(catalog, cluster.incarnationId, null)) {
-                Instant moment = cut(chosen.source().access()).moment();
-                require(
-                    moment.isAfter(scheduler.now().minus(ArchiveSimulation.EVERY.multipliedBy(3))),
-                    kind,
-                    moment);
-                restore(catalog, chosen.source(), prefix);
-              } catch (OpsException | InterruptedException e) {
-                require(false, kind, e.getMessage());
-              }
-              return catalog;
-            });
+        observe(catalog -> {
+          try (var chosen = choose(catalog, cluster.incarnationId, null)) {
+            Instant moment = cut(chosen.source().access()).moment();
+            require(
+                moment.isAfter(scheduler.now().minus(ArchiveSimulation.EVERY.multipliedBy(3))),
+                kind,
+                moment);
+            restore(catalog, chosen.source(), prefix);
+          } catch (OpsException | InterruptedException e) {
+            require(false, kind, e.getMessage());
+          }
+          return catalog;
+        });
   }
 
   /** A restore may fail, but what it gives is right. */
@@ -273,12 +269,11 @@ final class Promises {
     SortedMap<String, ModelCluster.Value> wanted = cut.state().subMap(prefix, prefix + "~");
     restores++;
     require(got.keySet().equals(wanted.keySet()), "a wrong state", source + ": " + got.keySet());
-    wanted.forEach(
-        (key, value) -> {
-          Restored restored = got.getOrDefault(key, new Restored("", Long.MAX_VALUE));
-          require(restored.value().equals(value.text()), "a wrong state", source + ": " + key);
-          long late = restored.millisLeft() - ModelCluster.millisLeft(value, cut);
-          require(late >= -2, "a TTL ends early", source + ": " + key + " by " + -late + " ms");
-        });
+    wanted.forEach((key, value) -> {
+      Restored restored = got.getOrDefault(key, new Restored("", Long.MAX_VALUE));
+      require(restored.value().equals(value.text()), "a wrong state", source + ": " + key);
+      long late = restored.millisLeft() - ModelCluster.millisLeft(value, cut);
+      require(late >= -2, "a TTL ends early", source + ": " + key + " by " + -late + " ms");
+    });
   }
 }

@@ -26,12 +26,11 @@ final class Scheduler {
   static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
   private static final ExecutorService THREADS =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "simulated");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "simulated");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private final RandomGenerator random;
   private final List<Fiber> fibers = new ArrayList<>();
@@ -195,16 +194,15 @@ final class Scheduler {
       Fiber fiber = new Fiber(this);
       fiber.wakeNanos = nanos;
       fibers.add(fiber);
-      THREADS.execute(
-          () -> {
-            fiber.turn.acquireUninterruptibly();
-            try {
-              work.run();
-            } finally {
-              fibers.remove(fiber);
-              next().turn.release();
-            }
-          });
+      THREADS.execute(() -> {
+        fiber.turn.acquireUninterruptibly();
+        try {
+          work.run();
+        } finally {
+          fibers.remove(fiber);
+          next().turn.release();
+        }
+      });
       return () -> fiber.interrupted = true;
     }
 

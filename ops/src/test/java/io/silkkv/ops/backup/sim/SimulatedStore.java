@@ -121,13 +121,12 @@ final class SimulatedStore implements ObjectStore {
       List<Item> page =
           objects.subMap(folder + "/" + from, true, folder + "/" + last, true).entrySet().stream()
               .limit(PAGE)
-              .map(
-                  each ->
-                      new Item(
-                          each.getKey().substring(folder.length() + 1),
-                          each.getValue().content.length,
-                          each.getValue().modified,
-                          false))
+              .map(each ->
+                  new Item(
+                      each.getKey().substring(folder.length() + 1),
+                      each.getValue().content.length,
+                      each.getValue().modified,
+                      false))
               .toList();
       for (Item item : page) {
         sink.accept(item);

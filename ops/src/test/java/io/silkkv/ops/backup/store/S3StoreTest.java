@@ -47,7 +47,8 @@ class S3StoreTest {
   private static final byte[] LISTING =
       """
       <ListBucketResult><Contents><Key>files/a</Key><Size>7</Size>\
-      <LastModified>2030-01-01T00:00:00Z</LastModified></Contents></ListBucketResult>"""
+      <LastModified>2030-01-01T00:00:00Z</LastModified></Contents></ListBucketResult>\
+      """
           .getBytes(UTF_8);
 
   /** More than the socket buffers of both sides hold. */
@@ -112,11 +113,10 @@ class S3StoreTest {
     byte[] content = random(LARGE_BYTES);
     reach();
     faults.add(exchange -> testOver.join());
-    faults.add(
-        exchange -> {
-          exchange.getRequestBody().readAllBytes();
-          testOver.join();
-        });
+    faults.add(exchange -> {
+      exchange.getRequestBody().readAllBytes();
+      testOver.join();
+    });
 
     store.put("files/a", content);
     assertThat(object).isEqualTo(content);
@@ -208,14 +208,13 @@ class S3StoreTest {
     store = connect(Duration.ofMinutes(1), System::nanoTime);
     object = random(100_000);
     reach();
-    faults.add(
-        exchange -> {
-          exchange.getResponseHeaders().add("ETag", "\"first\"");
-          exchange.sendResponseHeaders(200, object.length);
-          exchange.getResponseBody().write(object, 0, object.length / 2);
-          exchange.getResponseBody().flush();
-          throw new IOException("the connection breaks");
-        });
+    faults.add(exchange -> {
+      exchange.getResponseHeaders().add("ETag", "\"first\"");
+      exchange.sendResponseHeaders(200, object.length);
+      exchange.getResponseBody().write(object, 0, object.length / 2);
+      exchange.getResponseBody().flush();
+      throw new IOException("the connection breaks");
+    });
     usual =
         exchange -> {
           if ("\"first\"".equals(exchange.getRequestHeaders().getFirst("If-Match"))) {

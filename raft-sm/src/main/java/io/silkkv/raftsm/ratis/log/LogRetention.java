@@ -75,14 +75,13 @@ final class LogRetention {
 
   private void noteProgress(long flushed, Map<String, Long> committed) {
     Map<String, Lag> now = new HashMap<>();
-    committed.forEach(
-        (member, index) -> {
-          if (index < flushed) {
-            Lag before = lagging.get(member);
-            boolean stands = before != null && before.committed() == index;
-            now.put(member, stands ? before : new Lag(index, budget.now()));
-          }
-        });
+    committed.forEach((member, index) -> {
+      if (index < flushed) {
+        Lag before = lagging.get(member);
+        boolean stands = before != null && before.committed() == index;
+        now.put(member, stands ? before : new Lag(index, budget.now()));
+      }
+    });
     lagging = now;
   }
 

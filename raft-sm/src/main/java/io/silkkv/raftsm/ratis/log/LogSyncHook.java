@@ -83,11 +83,10 @@ public final class LogSyncHook implements StateMachine.DataApi {
   public CompletableFuture<Void> flush(long index) {
     syncs.began();
     syncing();
-    return new Afterwards(
-        () -> {
-          synced(index);
-          syncs.ended(index);
-        });
+    return new Afterwards(() -> {
+      synced(index);
+      syncs.ended(index);
+    });
   }
 
   private synchronized void syncing() {

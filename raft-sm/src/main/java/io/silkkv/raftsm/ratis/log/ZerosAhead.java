@@ -125,15 +125,14 @@ final class ZerosAhead {
     }
     long end = entriesEnd;
     boolean read =
-        change(
-            file -> {
-              // Also for small entries, or one later sync would have to skip a whole segment of
-              // them.
-              skipNewEntries(file);
-              if (!preallocated) {
-                truncateWaste(file);
-              }
-            });
+        change(file -> {
+          // Also for small entries, or one later sync would have to skip a whole segment of
+          // them.
+          skipNewEntries(file);
+          if (!preallocated) {
+            truncateWaste(file);
+          }
+        });
     // The first time, the entries of earlier syncs were skipped too.
     usualBytes = usualWith(usualBytes == 0 ? growth : entriesEnd - end, syncs);
     syncs = 0;

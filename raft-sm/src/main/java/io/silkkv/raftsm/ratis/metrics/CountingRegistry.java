@@ -104,18 +104,16 @@ final class CountingRegistry implements RatisMetricRegistry {
   void addTo(List<RaftMetrics.Sample> samples) {
     counters.forEach(
         (name, c) -> samples.add(sample(name, RaftMetrics.Kind.COUNTER, (double) c.getCount())));
-    timers.forEach(
-        (name, t) -> {
-          samples.add(sample(name, RaftMetrics.Kind.TIMER_COUNT, (double) t.count.sum()));
-          samples.add(sample(name, RaftMetrics.Kind.TIMER_NANOS, (double) t.nanos.sum()));
-          samples.add(sample(name, RaftMetrics.Kind.TIMER_MAX_NANOS, (double) t.longest.get()));
-        });
-    gauges.forEach(
-        (name, gauge) -> {
-          if (gauge.get() instanceof Number value) {
-            samples.add(sample(name, RaftMetrics.Kind.GAUGE, value.doubleValue()));
-          }
-        });
+    timers.forEach((name, t) -> {
+      samples.add(sample(name, RaftMetrics.Kind.TIMER_COUNT, (double) t.count.sum()));
+      samples.add(sample(name, RaftMetrics.Kind.TIMER_NANOS, (double) t.nanos.sum()));
+      samples.add(sample(name, RaftMetrics.Kind.TIMER_MAX_NANOS, (double) t.longest.get()));
+    });
+    gauges.forEach((name, gauge) -> {
+      if (gauge.get() instanceof Number value) {
+        samples.add(sample(name, RaftMetrics.Kind.GAUGE, value.doubleValue()));
+      }
+    });
   }
 
   private RaftMetrics.Sample sample(String name, RaftMetrics.Kind kind, double value) {

@@ -61,13 +61,12 @@ public final class CachedEntries {
   private void evictFrom(Object segment) {
     Map<?, ?> entries = (Map<?, ?>) RatisMember.CACHED_ENTRIES.get(segment);
     AtomicLong bytes = (AtomicLong) RatisMember.CACHED_BYTES.get(segment);
-    entries.forEach(
-        (key, value) -> {
-          LogEntryProto entry = (LogEntryProto) value;
-          if (entry.getIndex() > evicted && entry.getIndex() <= due && entries.remove(key, value)) {
-            // As Ratis counts it: with its length and its checksum.
-            bytes.addAndGet(-CodedOutputStream.computeMessageSizeNoTag(entry) - 4L);
-          }
-        });
+    entries.forEach((key, value) -> {
+      LogEntryProto entry = (LogEntryProto) value;
+      if (entry.getIndex() > evicted && entry.getIndex() <= due && entries.remove(key, value)) {
+        // As Ratis counts it: with its length and its checksum.
+        bytes.addAndGet(-CodedOutputStream.computeMessageSizeNoTag(entry) - 4L);
+      }
+    });
   }
 }

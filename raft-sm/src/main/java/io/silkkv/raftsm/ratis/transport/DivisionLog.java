@@ -111,27 +111,25 @@ record DivisionLog(
     TermIndex matched = TermIndex.valueOf(term, matchIndex(successor));
     transport
         .blocking()
-        .execute(
-            () -> {
-              try {
-                stepDown();
-                orderElection(RaftPeerId.valueOf(successor), matched);
-              } catch (IOException | RuntimeException failure) {
-                LOG.warn(
-                    "{}: cannot tell {} to take over", division.getMemberId(), successor, failure);
-              }
-              // Last, because the process may log to the same disk.
-              events.accept(
-                  ReplicaEvent.of(
-                      ReplicaEvent.Kind.ABDICATED,
-                      group().getUuid().getLeastSignificantBits(),
-                      "stalled_millis",
-                      Long.toString(stalled.toMillis()),
-                      "to",
-                      successor,
-                      "cause",
-                      cause.name().toLowerCase(Locale.ROOT)));
-            });
+        .execute(() -> {
+          try {
+            stepDown();
+            orderElection(RaftPeerId.valueOf(successor), matched);
+          } catch (IOException | RuntimeException failure) {
+            LOG.warn("{}: cannot tell {} to take over", division.getMemberId(), successor, failure);
+          }
+          // Last, because the process may log to the same disk.
+          events.accept(
+              ReplicaEvent.of(
+                  ReplicaEvent.Kind.ABDICATED,
+                  group().getUuid().getLeastSignificantBits(),
+                  "stalled_millis",
+                  Long.toString(stalled.toMillis()),
+                  "to",
+                  successor,
+                  "cause",
+                  cause.name().toLowerCase(Locale.ROOT)));
+        });
   }
 
   /** The term stays, so Ratis writes nothing. It fails the writes in flight. */

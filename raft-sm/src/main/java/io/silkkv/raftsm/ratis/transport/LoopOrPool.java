@@ -42,15 +42,14 @@ final class LoopOrPool {
   void onPool(Runnable callback) {
     Runnable inContext = Context.current().wrap(callback);
     away.incrementAndGet();
-    pool.execute(
-        () -> {
-          try {
-            inContext.run();
-          } catch (RuntimeException failure) {
-            failed.accept(failure);
-          } finally {
-            away.decrementAndGet();
-          }
-        });
+    pool.execute(() -> {
+      try {
+        inContext.run();
+      } catch (RuntimeException failure) {
+        failed.accept(failure);
+      } finally {
+        away.decrementAndGet();
+      }
+    });
   }
 }

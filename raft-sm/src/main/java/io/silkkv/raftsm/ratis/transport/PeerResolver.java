@@ -134,12 +134,11 @@ final class PeerResolver extends NameResolverProvider {
 
     private void tell(Consumer<Listener2> news) {
       args.getSynchronizationContext()
-          .execute(
-              () -> {
-                if (channel != null) {
-                  news.accept(channel);
-                }
-              });
+          .execute(() -> {
+            if (channel != null) {
+              news.accept(channel);
+            }
+          });
     }
   }
 }

@@ -125,14 +125,13 @@ final class RaftTls implements ProtocolNegotiator {
         var unused =
             handler
                 .handshakeFuture()
-                .addListener(
-                    handshake -> {
-                      if (handshake.isSuccess()) {
-                        closeWhenDistrusted(channel, handler);
-                      } else {
-                        tls.handshakeFailed(NodeTls.Port.RAFT, remote, handshake.cause());
-                      }
-                    });
+                .addListener(handshake -> {
+                  if (handshake.isSuccess()) {
+                    closeWhenDistrusted(channel, handler);
+                  } else {
+                    tls.handshakeFailed(NodeTls.Port.RAFT, remote, handshake.cause());
+                  }
+                });
       } else if (tls.identifyPlaintext() instanceof Peer.Refused refused) {
         bytes.release();
         tls.refused(NodeTls.Port.RAFT, remote, refused.reason());

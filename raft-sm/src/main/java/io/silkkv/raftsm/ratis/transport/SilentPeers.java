@@ -58,11 +58,10 @@ final class SilentPeers {
       silences.clear();
     }
     drainedAt = OptionalLong.of(now);
-    silences.forEach(
-        (peer, silence) -> {
-          if (now - silence.endNanos >= 0 && silences.remove(peer, silence)) {
-            silent.accept(peer);
-          }
-        });
+    silences.forEach((peer, silence) -> {
+      if (now - silence.endNanos >= 0 && silences.remove(peer, silence)) {
+        silent.accept(peer);
+      }
+    });
   }
 }

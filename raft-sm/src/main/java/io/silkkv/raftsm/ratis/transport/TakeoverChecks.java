@@ -96,19 +96,17 @@ final class TakeoverChecks {
   }
 
   private ServerCallHandler<byte[], byte[]> handler(Function<byte[], byte[]> answer) {
-    return ServerCalls.asyncUnaryCall(
-        (request, out) ->
-            transport
-                .blocking()
-                .execute(
-                    () -> {
-                      try {
-                        out.onNext(answer.apply(request));
-                        out.onCompleted();
-                      } catch (RuntimeException no) {
-                        out.onError(no);
-                      }
-                    }));
+    return ServerCalls.asyncUnaryCall((request, out) ->
+        transport
+            .blocking()
+            .execute(() -> {
+              try {
+                out.onNext(answer.apply(request));
+                out.onCompleted();
+              } catch (RuntimeException no) {
+                out.onError(no);
+              }
+            }));
   }
 
   private byte[] take(Question takeoverCheck) {

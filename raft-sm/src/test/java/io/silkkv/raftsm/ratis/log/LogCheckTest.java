@@ -233,10 +233,9 @@ class LogCheckTest {
   void bytesThatTheMediumDoesNotGiveBackAreDamage() throws IOException {
     log.usual();
     FaultInjectingFileSystem failing = new FaultInjectingFileSystem(disk);
-    failing.failWhen(
-        call ->
-            call.operation() == FaultInjectingFileSystem.Operation.READ
-                && call.path().endsWith("log_120-129"));
+    failing.failWhen(call ->
+        call.operation() == FaultInjectingFileSystem.Operation.READ
+            && call.path().endsWith("log_120-129"));
     LogCheck found = LogCheck.of(failing, LogFiles.LOG, -1);
     assertThat(found.state()).isEqualTo(State.DAMAGED);
     assertThat(found.file()).isEqualTo("log_120-129");

@@ -101,11 +101,10 @@ class VoteStoreTest {
     assertThatThrownBy(() -> votes.cast(election(5, "n3"))).hasMessageContaining("5-n2");
 
     var survivors =
-        new FutureTask<>(
-            () -> {
-              votes.cast(election(5, "n2"));
-              return disk.crashCloneLosingAll().list(RECORD);
-            });
+        new FutureTask<>(() -> {
+          votes.cast(election(5, "n2"));
+          return disk.crashCloneLosingAll().list(RECORD);
+        });
     Thread voter = new Thread(survivors);
     voter.start();
     Awaitility.await().until(() -> voter.getState() == Thread.State.WAITING);

@@ -109,11 +109,10 @@ class RatisFaultsTest {
           }
         });
     await().until(n1.division().getInfo()::isCandidate);
-    whileVoting.set(
-        () -> {
-          n1.peers().grantVotes(request -> request.getPreVote() && request.getCandidateTerm() == 0);
-          await(fixed).atMost(HANG).until(() -> hasVotedForItself(1));
-        });
+    whileVoting.set(() -> {
+      n1.peers().grantVotes(request -> request.getPreVote() && request.getCandidateTerm() == 0);
+      await(fixed).atMost(HANG).until(() -> hasVotedForItself(1));
+    });
 
     assertThat(n1.grantsVote("n3", 1, entry(0, -1))).as(fixed).isTrue();
 
@@ -181,12 +180,10 @@ class RatisFaultsTest {
     Files.write(segment, Files.readAllBytes(segment));
 
     List<Path> synced =
-        Fsyncs.during(
-            () -> {
-              n1.start();
-              assertThat(n1.send(n1.request("n2", 1, -1, null, entry(1, 0))).getMatchIndex())
-                  .isZero();
-            });
+        Fsyncs.during(() -> {
+          n1.start();
+          assertThat(n1.send(n1.request("n2", 1, -1, null, entry(1, 0))).getMatchIndex()).isZero();
+        });
 
     assertThat(synced)
         .as(fixed("LogDirectory.makeDurable, if Ratis also rewrites the segment"))
@@ -331,9 +328,8 @@ class RatisFaultsTest {
       await(fixed("the refusal of other services in VoteGuard.interceptCall"))
           .atMost(HANG)
           .ignoreExceptions()
-          .until(
-              () ->
-                  client.getGroupManagementApi(peer.getId()).list().getGroupIds().contains(group));
+          .until(() ->
+              client.getGroupManagementApi(peer.getId()).list().getGroupIds().contains(group));
     }
   }
 
@@ -363,11 +359,10 @@ class RatisFaultsTest {
         .pollDelay(Duration.ofMillis(SHORT.toLong(MILLISECONDS)))
         .pollInterval(Duration.ofMillis(30))
         .atMost(HANG)
-        .until(
-            () -> {
-              reads.add(read());
-              return reads.stream().anyMatch(read -> read.isDone() && read.join().isSuccess());
-            });
+        .until(() -> {
+          reads.add(read());
+          return reads.stream().anyMatch(read -> read.isDone() && read.join().isSuccess());
+        });
   }
 
   /** Sends heartbeats often, and never steps down for lack of answers. */
@@ -427,14 +422,13 @@ class RatisFaultsTest {
 
     await(fixed("the applied index in SilkLogAppender.appliedOnly"))
         .atMost(HANG)
-        .until(
-            () -> {
-              long applied = n1.division().getInfo().getLastAppliedIndex();
-              return n1.peers().appends().stream()
-                  .flatMap(request -> request.getEntriesList().stream())
-                  .filter(LogEntryProto::hasStateMachineLogEntry)
-                  .anyMatch(entry -> entry.getIndex() > applied && isAnnounced(entry));
-            });
+        .until(() -> {
+          long applied = n1.division().getInfo().getLastAppliedIndex();
+          return n1.peers().appends().stream()
+              .flatMap(request -> request.getEntriesList().stream())
+              .filter(LogEntryProto::hasStateMachineLogEntry)
+              .anyMatch(entry -> entry.getIndex() > applied && isAnnounced(entry));
+        });
     assertThat(write).isNotDone();
   }
 

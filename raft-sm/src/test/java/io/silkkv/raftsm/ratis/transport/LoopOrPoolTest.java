@@ -42,10 +42,9 @@ class LoopOrPoolTest {
 
   @Test
   void aFailureOnThePoolEndsTheStream() {
-    callbacks.onPool(
-        () -> {
-          throw new IllegalStateException("broken");
-        });
+    callbacks.onPool(() -> {
+      throw new IllegalStateException("broken");
+    });
     pool.remove().run();
 
     assertThat(seen).containsExactly("failed: broken");

@@ -425,10 +425,9 @@ class VoteGuardTest {
 
   @Test
   void strangersCannotUseTheLibrarysAdministration() {
-    assertThatThrownBy(
-            () ->
-                AdminProtocolServiceGrpc.newBlockingStub(channel)
-                    .groupList(GroupListRequestProto.getDefaultInstance()))
+    assertThatThrownBy(() ->
+            AdminProtocolServiceGrpc.newBlockingStub(channel)
+                .groupList(GroupListRequestProto.getDefaultInstance()))
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,
             e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED));

@@ -68,11 +68,9 @@ public final class NeededImages {
         .keySet()
         .forEach(image -> pulls.put(image, ImagePull.ifMissing(engine, image, TIMEOUT)));
     List<String> problems = new ArrayList<>();
-    pulls.forEach(
-        (image, pull) ->
-            pull.join()
-                .ifPresent(
-                    why -> problems.add(image + ": " + remedies.get(image) + " (" + why + ")")));
+    pulls.forEach((image, pull) ->
+        pull.join()
+            .ifPresent(why -> problems.add(image + ": " + remedies.get(image) + " (" + why + ")")));
     if (!problems.isEmpty()) {
       throw new IllegalStateException(
           "the container engine lacks images, and cannot pull them:\n"

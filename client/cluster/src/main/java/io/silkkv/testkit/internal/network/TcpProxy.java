@@ -84,12 +84,11 @@ public final class TcpProxy implements Network, DegradableNetwork, AutoCloseable
 
   /** Wakes the selector, whose own timeout counts only whole milliseconds. */
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "silkkv-proxy-timer");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "silkkv-proxy-timer");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   // Both are confined to the thread that moves bytes.
   private final ByteBuffer scratch = ByteBuffer.allocateDirect(Pipe.CHUNK);
@@ -139,11 +138,10 @@ public final class TcpProxy implements Network, DegradableNetwork, AutoCloseable
 
   /** Sets the network that {@link #heal} returns to. Clients get its packets, but not its delay. */
   public void setHealthy(Duration roundTrip, int maxPacketBytes) {
-    change(
-        () -> {
-          faults.setHealthy(LinkState.FREE.withDelay(roundTrip.toNanos() / 2));
-          packetBytes = maxPacketBytes;
-        });
+    change(() -> {
+      faults.setHealthy(LinkState.FREE.withDelay(roundTrip.toNanos() / 2));
+      packetBytes = maxPacketBytes;
+    });
   }
 
   /** From now on, all that the node sends to other nodes passes this link first. */
@@ -348,14 +346,13 @@ public final class TcpProxy implements Network, DegradableNetwork, AutoCloseable
       channel.register(selector, SelectionKey.OP_READ);
     }
     Pipe there = new Pipe(near, far, origin, node);
-    change(
-        () -> {
-          Collections.addAll(pipes, there, new Pipe(far, near, node, origin));
-          // One of the two may have ended while the connection was made.
-          if (!faults.connects(origin, node)) {
-            reset(there);
-          }
-        });
+    change(() -> {
+      Collections.addAll(pipes, there, new Pipe(far, near, node, origin));
+      // One of the two may have ended while the connection was made.
+      if (!faults.connects(origin, node)) {
+        reset(there);
+      }
+    });
   }
 
   private void move(Pipe pipe) {

@@ -159,21 +159,20 @@ public record TransactionPath(
 
   private void answer(PendingCall call, Shard home, CompletableFuture<Answer> outcome) {
     var unused =
-        outcome.whenComplete(
-            (answer, failure) -> {
-              if (answer instanceof Answer.Read read) {
-                call.answer(StreamReply.newBuilder().setBatchGet(read.values()));
-              } else if (answer instanceof Answer.Failed failed) {
-                call.fail(failed.error());
-              } else if (answer instanceof Answer.Logged logged
-                  && !answer.is(CommandResult.Moved.class)) {
-                WriteReplies.answer(call, logged.result(), home.shardId(), locator);
-              } else if (failure == null) {
-                locator.moved(call, home.shardId());
-              } else if (!call.isAnswered()) {
-                LOG.warn("A transaction failed", failure);
-                call.fail(CallErrors.internal(call, "a transaction"));
-              }
-            });
+        outcome.whenComplete((answer, failure) -> {
+          if (answer instanceof Answer.Read read) {
+            call.answer(StreamReply.newBuilder().setBatchGet(read.values()));
+          } else if (answer instanceof Answer.Failed failed) {
+            call.fail(failed.error());
+          } else if (answer instanceof Answer.Logged logged
+              && !answer.is(CommandResult.Moved.class)) {
+            WriteReplies.answer(call, logged.result(), home.shardId(), locator);
+          } else if (failure == null) {
+            locator.moved(call, home.shardId());
+          } else if (!call.isAnswered()) {
+            LOG.warn("A transaction failed", failure);
+            call.fail(CallErrors.internal(call, "a transaction"));
+          }
+        });
   }
 }

@@ -171,12 +171,11 @@ public record PinPath(
         .heldAgainst(
             new Access(
                 keys.asRanges().stream()
-                    .map(
-                        range ->
-                            new Access.Keys(
-                                range.lowerEndpoint(),
-                                range.hasUpperBound() ? range.upperEndpoint() : last,
-                                false))
+                    .map(range ->
+                        new Access.Keys(
+                            range.lowerEndpoint(),
+                            range.hasUpperBound() ? range.upperEndpoint() : last,
+                            false))
                     .toList()));
   }
 

@@ -151,14 +151,13 @@ public final class ReadSites {
       var unused =
           replica
               .readBarrier(threads.current())
-              .whenComplete(
-                  (ok, failure) -> {
-                    if (failure == null) {
-                      work.run(call, replica.shardId(), read);
-                    } else {
-                      call.fail(CallErrors.moved(replica.shardId()));
-                    }
-                  });
+              .whenComplete((ok, failure) -> {
+                if (failure == null) {
+                  work.run(call, replica.shardId(), read);
+                } else {
+                  call.fail(CallErrors.moved(replica.shardId()));
+                }
+              });
     }
   }
 
@@ -244,16 +243,15 @@ public final class ReadSites {
       var unused =
           replica
               .readBarrier(threads.current())
-              .whenComplete(
-                  (ok, failure) -> {
-                    call.letGo();
-                    work.enter(call, Stage.OTHER);
-                    if (failure == null) {
-                      serve(call, shard, site, read);
-                    } else {
-                      refused(call, shard, CallErrors.unwrap(failure));
-                    }
-                  });
+              .whenComplete((ok, failure) -> {
+                call.letGo();
+                work.enter(call, Stage.OTHER);
+                if (failure == null) {
+                  serve(call, shard, site, read);
+                } else {
+                  refused(call, shard, CallErrors.unwrap(failure));
+                }
+              });
     }
   }
 

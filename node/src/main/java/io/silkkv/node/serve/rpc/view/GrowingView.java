@@ -144,11 +144,10 @@ final class GrowingView extends View {
         moment().pinned().enclosesAll(target)
             ? CompletableFuture.completedFuture(true)
             : extend(pins, read);
-    return pinned.thenCompose(
-        all ->
-            all && (!read.eager() || moment().shows(target))
-                ? CompletableFuture.completedFuture(moment())
-                : reopen(pins, target));
+    return pinned.thenCompose(all ->
+        all && (!read.eager() || moment().shows(target))
+            ? CompletableFuture.completedFuture(moment())
+            : reopen(pins, target));
   }
 
   private <T> CompletableFuture<T> readFrom(
@@ -156,21 +155,20 @@ final class GrowingView extends View {
     CompletableFuture<T> result = read.from().apply(moment);
     return result
         .handle((found, failure) -> failure)
-        .thenCompose(
-            failure -> {
-              if (failure != null) {
-                broken = isOfThePin(failure);
-                breaks += broken ? 1 : 0;
-                return broken && tries > 1 ? read(pins, read, tries - 1) : result;
-              }
-              RangeSet<Slice> stretch = read.stretch().apply(result.join());
-              if (moment.shows(stretch)) {
-                reach.read(pins.map(), stretch);
-                return result;
-              }
-              return reopen(pins, SliceRanges.plus(read.target(), stretch))
-                  .thenCompose(next -> readFrom(next, pins, read, tries));
-            });
+        .thenCompose(failure -> {
+          if (failure != null) {
+            broken = isOfThePin(failure);
+            breaks += broken ? 1 : 0;
+            return broken && tries > 1 ? read(pins, read, tries - 1) : result;
+          }
+          RangeSet<Slice> stretch = read.stretch().apply(result.join());
+          if (moment.shows(stretch)) {
+            reach.read(pins.map(), stretch);
+            return result;
+          }
+          return reopen(pins, SliceRanges.plus(read.target(), stretch))
+              .thenCompose(next -> readFrom(next, pins, read, tries));
+        });
   }
 
   /**
@@ -185,22 +183,20 @@ final class GrowingView extends View {
         SliceRanges.minus(reach.widen(pins.map(), read.target()), old.pinned());
     RangeSet<Slice> needed = read.eager() ? read.target() : TreeRangeSet.create();
     return pins.take(missing, needed, null)
-        .thenCompose(
-            more -> {
-              PinnedMoment all = old.plus(more);
-              List<Pin> earlier = more.pins().size() == 1 ? old.pins() : all.pins();
-              return pins.look(earlier, SliceRanges.plus(reach.keysRead(), needed))
-                  .thenApply(
-                      since -> {
-                        boolean holds = keepsReads(all, since);
-                        if (holds) {
-                          show(all.without(since.changed()));
-                        } else {
-                          node.release(more.pins());
-                        }
-                        return holds;
-                      });
-            });
+        .thenCompose(more -> {
+          PinnedMoment all = old.plus(more);
+          List<Pin> earlier = more.pins().size() == 1 ? old.pins() : all.pins();
+          return pins.look(earlier, SliceRanges.plus(reach.keysRead(), needed))
+              .thenApply(since -> {
+                boolean holds = keepsReads(all, since);
+                if (holds) {
+                  show(all.without(since.changed()));
+                } else {
+                  node.release(more.pins());
+                }
+                return holds;
+              });
+        });
   }
 
   /** Moves to a moment that shows the target, and all that any run has read. */
@@ -210,19 +206,17 @@ final class GrowingView extends View {
         moment().pins().stream().filter(pin -> reach.keysRead().intersects(pin.range())).toList();
     return new ViewOpening(pins, ranges, reach.need(pins.map(), target), id(), breaks > 1)
         .run()
-        .thenCompose(
-            next ->
-                pins.look(used, reach.keysRead())
-                    .thenApply(
-                        since -> {
-                          outdated = !keepsReads(moment(), since);
-                          broken = false;
-                          replace(next);
-                          if (outdated) {
-                            throw new CallRefusedException(CallErrors.viewOutdated());
-                          }
-                          return next;
-                        }));
+        .thenCompose(next ->
+            pins.look(used, reach.keysRead())
+                .thenApply(since -> {
+                  outdated = !keepsReads(moment(), since);
+                  broken = false;
+                  replace(next);
+                  if (outdated) {
+                    throw new CallRefusedException(CallErrors.viewOutdated());
+                  }
+                  return next;
+                }));
   }
 
   /** Whether all that this run has read was still true at a validation. */

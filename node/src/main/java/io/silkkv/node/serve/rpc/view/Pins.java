@@ -84,14 +84,13 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
     }
     return all(calls)
         .thenApply(this::taken)
-        .thenCompose(
-            some -> {
-              // A leader may know of a split that this node does not.
-              RangeSet<Slice> rest = SliceRanges.minus(ranges, some.pinned());
-              return rest.isEmpty()
-                  ? CompletableFuture.completedFuture(some)
-                  : orRelease(some, take(rest, needed, hold).thenApply(some::plus));
-            });
+        .thenCompose(some -> {
+          // A leader may know of a split that this node does not.
+          RangeSet<Slice> rest = SliceRanges.minus(ranges, some.pinned());
+          return rest.isEmpty()
+              ? CompletableFuture.completedFuture(some)
+              : orRelease(some, take(rest, needed, hold).thenApply(some::plus));
+        });
   }
 
   private PinnedMoment taken(List<StreamReply> replies) {
@@ -114,12 +113,11 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
 
   /** Releases the pins if the work fails. */
   <T> CompletableFuture<T> orRelease(PinnedMoment pinned, CompletableFuture<T> work) {
-    return work.whenComplete(
-        (result, failure) -> {
-          if (failure != null) {
-            node.release(pinned.pins());
-          }
-        });
+    return work.whenComplete((result, failure) -> {
+      if (failure != null) {
+        node.release(pinned.pins());
+      }
+    });
   }
 
   /**
@@ -133,23 +131,22 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
     List<Supplier<CompletableFuture<StreamReply>>> calls = new ArrayList<>();
     pins.forEach(pin -> calls.add(() -> node.look(pin, needed, deadline - now())));
     return all(calls)
-        .thenApply(
-            replies -> {
-              RangeSet<Slice> changed = TreeRangeSet.create();
-              RangeSet<Slice> aged = TreeRangeSet.create();
-              for (int i = 0; i < replies.size(); i++) {
-                StreamReply reply = replies.get(i);
-                if (reply.hasPin()) {
-                  changed.addAll(SliceRanges.fromWire(reply.getPin().getChangedList()));
-                  if (reply.getPin().getClockMoved()) {
-                    aged.add(pins.get(i).range());
-                  }
-                } else {
-                  changed.add(pins.get(i).range());
-                }
+        .thenApply(replies -> {
+          RangeSet<Slice> changed = TreeRangeSet.create();
+          RangeSet<Slice> aged = TreeRangeSet.create();
+          for (int i = 0; i < replies.size(); i++) {
+            StreamReply reply = replies.get(i);
+            if (reply.hasPin()) {
+              changed.addAll(SliceRanges.fromWire(reply.getPin().getChangedList()));
+              if (reply.getPin().getClockMoved()) {
+                aged.add(pins.get(i).range());
               }
-              return new Since(changed, aged);
-            });
+            } else {
+              changed.add(pins.get(i).range());
+            }
+          }
+          return new Since(changed, aged);
+        });
   }
 
   /**
@@ -174,16 +171,14 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
     }
     Values values = new Values(keys.size());
     List<Supplier<CompletableFuture<StreamReply>>> calls = new ArrayList<>();
-    positions.forEach(
-        (pin, some) -> {
-          BatchGetRequest.Builder part =
-              BatchGetRequest.newBuilder().setHeader(header()).setView(aged(pin, ageNanos));
-          some.forEach(i -> part.addKeys(keys.get(i)));
-          calls.add(
-              () ->
-                  send(StreamCall.newBuilder().setBatchGet(part))
-                      .thenApply(reply -> values.take(some, reply)));
-        });
+    positions.forEach((pin, some) -> {
+      BatchGetRequest.Builder part =
+          BatchGetRequest.newBuilder().setHeader(header()).setView(aged(pin, ageNanos));
+      some.forEach(i -> part.addKeys(keys.get(i)));
+      calls.add(() ->
+          send(StreamCall.newBuilder().setBatchGet(part))
+              .thenApply(reply -> values.take(some, reply)));
+    });
     return all(calls).thenApply(done -> values.response());
   }
 

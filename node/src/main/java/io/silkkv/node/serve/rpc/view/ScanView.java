@@ -37,11 +37,10 @@ final class ScanView extends View {
     boolean small = scan.getLimit() > 0 && scan.getLimit() <= COUNTED_KEYS;
     return open(pins, scan, small ? 1 : Integer.MAX_VALUE)
         .thenCompose(opened -> pins.page(opened, scan, ageNanos()))
-        .exceptionallyCompose(
-            failure ->
-                tries > 1 && isOfThePin(failure)
-                    ? firstPage(pins, scan, tries - 1)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            tries > 1 && isOfThePin(failure)
+                ? firstPage(pins, scan, tries - 1)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private CompletableFuture<PinnedMoment> open(Pins pins, ScanRequest scan, int shards) {
@@ -49,33 +48,30 @@ final class ScanView extends View {
     RangeSet<Slice> keys = SliceRanges.setOf(head);
     return new ViewOpening(pins, keys, keys, id(), /* strict= */ true)
         .run()
-        .thenCompose(
-            opened -> {
-              replace(opened);
-              if (head.equals(SliceRanges.of(scan))) {
-                return CompletableFuture.completedFuture(opened);
-              }
-              ScanRequest.Builder count =
-                  scan.toBuilder()
-                      .setCount(true)
-                      .setStart(SliceRanges.start(head))
-                      .setEnd(SliceRanges.end(head));
-              return reachesLimit(pins, count.build())
-                  .thenCompose(
-                      enough ->
-                          enough
-                              ? CompletableFuture.completedFuture(opened)
-                              : open(pins, scan, shards * GROWTH));
-            });
+        .thenCompose(opened -> {
+          replace(opened);
+          if (head.equals(SliceRanges.of(scan))) {
+            return CompletableFuture.completedFuture(opened);
+          }
+          ScanRequest.Builder count =
+              scan.toBuilder()
+                  .setCount(true)
+                  .setStart(SliceRanges.start(head))
+                  .setEnd(SliceRanges.end(head));
+          return reachesLimit(pins, count.build())
+              .thenCompose(enough ->
+                  enough
+                      ? CompletableFuture.completedFuture(opened)
+                      : open(pins, scan, shards * GROWTH));
+        });
   }
 
   private CompletableFuture<Boolean> reachesLimit(Pins pins, ScanRequest count) {
     return pins.page(moment(), count, 0)
-        .thenCompose(
-            page ->
-                page.getMore()
-                    ? reachesLimit(pins, ViewPath.rest(count, page).build())
-                    : CompletableFuture.completedFuture(page.getCount() == count.getLimit()));
+        .thenCompose(page ->
+            page.getMore()
+                ? reachesLimit(pins, ViewPath.rest(count, page).build())
+                : CompletableFuture.completedFuture(page.getCount() == count.getLimit()));
   }
 
   @Override
@@ -85,13 +81,12 @@ final class ScanView extends View {
       throw outside();
     }
     return pins.page(left, scan, 0)
-        .thenApply(
-            page -> {
-              if (!left.shows(SliceRanges.setOf(left.stretch(scan, page)))) {
-                throw outside();
-              }
-              return page;
-            });
+        .thenApply(page -> {
+          if (!left.shows(SliceRanges.setOf(left.stretch(scan, page)))) {
+            throw outside();
+          }
+          return page;
+        });
   }
 
   private static CallRefusedException outside() {

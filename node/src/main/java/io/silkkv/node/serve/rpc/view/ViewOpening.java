@@ -81,13 +81,11 @@ final class ViewOpening {
 
   private CompletableFuture<PinnedMoment> attempt() {
     return take()
-        .thenCompose(
-            pinned ->
-                pinned.pins().size() == 1 || !pinned.shows(needed)
-                    ? judge(pinned, TreeRangeSet.create())
-                    : pins.look(pinned.pins(), needed)
-                        .thenCompose(
-                            since -> judge(pinned.without(since.changed()), since.aged())));
+        .thenCompose(pinned ->
+            pinned.pins().size() == 1 || !pinned.shows(needed)
+                ? judge(pinned, TreeRangeSet.create())
+                : pins.look(pinned.pins(), needed)
+                    .thenCompose(since -> judge(pinned.without(since.changed()), since.aged())));
   }
 
   private CompletableFuture<PinnedMoment> judge(PinnedMoment moment, RangeSet<Slice> aged) {
@@ -110,13 +108,12 @@ final class ViewOpening {
     RangeSet<Slice> held = wide ? SliceRanges.wholeShards(pins.map(), needed, 0) : needed;
     PinRequest.Hold hold = hold();
     return pins.take(SliceRanges.plus(ranges, held), held, hold)
-        .thenApply(
-            moment -> {
-              if (hold != null) {
-                moment.pins().forEach(pin -> holders.add(pin.view().getNodeId()));
-              }
-              return moment;
-            });
+        .thenApply(moment -> {
+          if (hold != null) {
+            moment.pins().forEach(pin -> holders.add(pin.view().getNodeId()));
+          }
+          return moment;
+        });
   }
 
   private PinRequest.@Nullable Hold hold() {

@@ -86,13 +86,12 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
           view,
           pins ->
               view.firstPage(pins, call.call().getScan())
-                  .whenComplete(
-                      (page, failure) -> {
-                        // Nobody has learnt its id.
-                        if (failure != null || call.isAnswered()) {
-                          views.release(view.id());
-                        }
-                      })
+                  .whenComplete((page, failure) -> {
+                    // Nobody has learnt its id.
+                    if (failure != null || call.isAnswered()) {
+                      views.release(view.id());
+                    }
+                  })
                   .thenApply(page -> reply(view, page)));
     }
   }
@@ -162,16 +161,15 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
     var unused =
         CompletableFuture.completedFuture(pins)
             .thenComposeAsync(read, pins.loop())
-            .whenComplete(
-                (reply, failure) -> {
-                  views.giveBack(taken);
-                  if (failure == null) {
-                    call.answer(reply);
-                  } else {
-                    call.fail(error(call, CallErrors.unwrap(failure)));
-                  }
-                  call.letGo();
-                });
+            .whenComplete((reply, failure) -> {
+              views.giveBack(taken);
+              if (failure == null) {
+                call.answer(reply);
+              } else {
+                call.fail(error(call, CallErrors.unwrap(failure)));
+              }
+              call.letGo();
+            });
   }
 
   /** What another node says of itself would make a client avoid this one, or route wrongly. */

@@ -41,18 +41,17 @@ public record LockWaits(LockQueue queue, CallWork work, Consumer<PendingCall> ro
     var unused =
         queue
             .await(locks, Math.max(0, limit))
-            .thenAccept(
-                ended -> {
-                  work.enter(call, Stage.OTHER);
-                  if (ended) {
-                    work.run(call, shardId, read);
-                  } else if (call.retries() == 0 || waitBudgetNanos(call, work.now()) > 0) {
-                    routeAgain(call);
-                  } else {
-                    call.fail(refusal(call, queue.report().describe(shardId, locks)));
-                  }
-                  call.letGo();
-                });
+            .thenAccept(ended -> {
+              work.enter(call, Stage.OTHER);
+              if (ended) {
+                work.run(call, shardId, read);
+              } else if (call.retries() == 0 || waitBudgetNanos(call, work.now()) > 0) {
+                routeAgain(call);
+              } else {
+                call.fail(refusal(call, queue.report().describe(shardId, locks)));
+              }
+              call.letGo();
+            });
   }
 
   /** See {@link LockQueue#wouldOvertake}. */
@@ -75,15 +74,14 @@ public record LockWaits(LockQueue queue, CallWork work, Consumer<PendingCall> ro
     return queue
         .inTurn(
             replica, command, beganNanos(call), () -> waitBudgetNanos(call, work.now()), propose)
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Refused refused) {
-                throw new CallRefusedException(refusal(call, refused.why()));
-              }
-              return outcome instanceof Outcome.Logged logged
-                  ? logged.result()
-                  : new CommandResult.Locked();
-            });
+        .thenApply(outcome -> {
+          if (outcome instanceof Outcome.Refused refused) {
+            throw new CallRefusedException(refusal(call, refused.why()));
+          }
+          return outcome instanceof Outcome.Logged logged
+              ? logged.result()
+              : new CommandResult.Locked();
+        });
   }
 
   /** Starts a call over that has changed nothing. */

@@ -111,16 +111,15 @@ public class WriteProposer {
     CompletableFuture<CommandResult> outcome = log(call, replica, command);
     // Not whenComplete: it would wrap each refusal of an overload, with a stack trace.
     var unused =
-        outcome.<@Nullable Void>handle(
-            (result, failure) -> {
-              count(call, outcome, result);
-              if (result instanceof CommandResult.Locked && waitsIfLocked()) {
-                whenUnlocked(call, shard, replica, command);
-              } else {
-                end(call, shard, replica, result, failure);
-              }
-              return null;
-            });
+        outcome.<@Nullable Void>handle((result, failure) -> {
+          count(call, outcome, result);
+          if (result instanceof CommandResult.Locked && waitsIfLocked()) {
+            whenUnlocked(call, shard, replica, command);
+          } else {
+            end(call, shard, replica, result, failure);
+          }
+          return null;
+        });
   }
 
   /** Proposes a command once its keys are free, and again whenever it meets a new lock. */
@@ -129,13 +128,12 @@ public class WriteProposer {
     Supplier<CompletableFuture<CommandResult>> attempt =
         () -> {
           CompletableFuture<CommandResult> outcome = log(call, replica, command);
-          return outcome.whenComplete(
-              (result, failure) -> {
-                count(call, outcome, result);
-                if (result instanceof CommandResult.Locked) {
-                  work.enter(call, Stage.LOCK);
-                }
-              });
+          return outcome.whenComplete((result, failure) -> {
+            count(call, outcome, result);
+            if (result instanceof CommandResult.Locked) {
+              work.enter(call, Stage.LOCK);
+            }
+          });
         };
     var unused =
         locks

@@ -143,18 +143,17 @@ class OutboxTest {
     ExecutorService producers = Executors.newFixedThreadPool(threads);
     for (int t = 0; t < threads; t++) {
       var unused =
-          producers.submit(
-              () -> {
-                for (int i = 0; i < each; i++) {
-                  if (i % 100 == 0) {
-                    boolean held = shared.hold();
-                    shared.add(i);
-                    shared.letGo(held);
-                  } else {
-                    shared.add(i);
-                  }
-                }
-              });
+          producers.submit(() -> {
+            for (int i = 0; i < each; i++) {
+              if (i % 100 == 0) {
+                boolean held = shared.hold();
+                shared.add(i);
+                shared.letGo(held);
+              } else {
+                shared.add(i);
+              }
+            }
+          });
     }
 
     assertThat(all.await(3, TimeUnit.MINUTES)).isTrue();

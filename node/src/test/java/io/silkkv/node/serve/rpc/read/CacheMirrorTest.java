@@ -96,12 +96,11 @@ class CacheMirrorTest {
 
       await()
           .atMost(Duration.ofMinutes(3))
-          .untilAsserted(
-              () -> {
-                assertThat(kv.get(Requests.get("a")).getFound()).isFalse();
-                assertThat(kv.batchGet(batch).getValuesCount()).isOne();
-                assertThat(engine.warmed).contains(Slice.utf8("a"), Slice.utf8("b"));
-              });
+          .untilAsserted(() -> {
+            assertThat(kv.get(Requests.get("a")).getFound()).isFalse();
+            assertThat(kv.batchGet(batch).getValuesCount()).isOne();
+            assertThat(engine.warmed).contains(Slice.utf8("a"), Slice.utf8("b"));
+          });
       assertThat(engine.warmed).doesNotContain(Slice.utf8("cold"));
     }
   }

@@ -47,11 +47,10 @@ class PausedLoopTest {
     CompletableFuture<Void> paused = new CompletableFuture<>();
     node.threads
         .loops()
-        .execute(
-            () -> {
-              paused.complete(null);
-              resumed.join();
-            });
+        .execute(() -> {
+          paused.complete(null);
+          resumed.join();
+        });
     paused.join();
   }
 

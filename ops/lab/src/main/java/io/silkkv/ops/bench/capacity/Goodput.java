@@ -77,11 +77,8 @@ public final class Goodput {
               .toList(),
           // With three digits, since 99.4 and 100 differ here.
           Stream.of(Metric.UNKNOWN_PERCENT, Metric.RECOVERED_PERCENT)
-              .map(
-                  metric ->
-                      step.statistic(metric).isKnown()
-                          ? Unit.digits(value(step, metric))
-                          : Cell.NONE)
+              .map(metric ->
+                  step.statistic(metric).isKnown() ? Unit.digits(value(step, metric)) : Cell.NONE)
               .toList());
     }
     return sheet;

@@ -74,11 +74,10 @@ public record SpeedPlan(int keys, double seconds, int rounds) {
             Collections.nCopies(plan.rounds, (system, round) -> plan.fill(system, plan.keys)));
     steps.add(plan::mergeAndCache);
     steps.addAll(plan.reads(Part.CACHED, Part.ABSENT, Part.SCAN));
-    steps.add(
-        (system, round) -> {
-          system.engine().open(plan.settings(system.name(), 0.25), false);
-          return List.of();
-        });
+    steps.add((system, round) -> {
+      system.engine().open(plan.settings(system.name(), 0.25), false);
+      return List.of();
+    });
     steps.addAll(plan.reads(Part.DISK));
     return Benchmark.of(
         Scenario.of(List.of(OURS, THEIRS), plan::start, steps).repeated(List.of(warmUp), 1),
@@ -130,12 +129,10 @@ public record SpeedPlan(int keys, double seconds, int rounds) {
       boolean counts = round > 0;
       for (Part part : parts) {
         long seed = steps.size();
-        steps.add(
-            (system, first) -> {
-              double perSecond =
-                  system.engine().read(part.reads, keys, part.threads, seconds, seed);
-              return counts ? rate(part, system, perSecond) : List.of();
-            });
+        steps.add((system, first) -> {
+          double perSecond = system.engine().read(part.reads, keys, part.threads, seconds, seed);
+          return counts ? rate(part, system, perSecond) : List.of();
+        });
       }
     }
     return steps;

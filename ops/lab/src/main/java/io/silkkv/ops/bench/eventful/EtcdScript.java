@@ -111,17 +111,16 @@ final class EtcdScript implements EventScript {
       String lease = call(leader, "lease/grant", Map.of("TTL", seconds)).get("ID").getAsString();
       var puts =
           IntStream.range(from, Math.min(keys, from + BATCH_KEYS))
-              .mapToObj(
-                  key ->
+              .mapToObj(key ->
+                  Map.of(
+                      "requestPut",
                       Map.of(
-                          "requestPut",
-                          Map.of(
-                              "key",
-                              bytes(EventClients.EXPIRING + key),
-                              "value",
-                              bytes("expires"),
-                              "lease",
-                              lease)))
+                          "key",
+                          bytes(EventClients.EXPIRING + key),
+                          "value",
+                          bytes("expires"),
+                          "lease",
+                          lease)))
               .toList();
       call(leader, "kv/txn", Map.of("success", puts));
     }

@@ -130,10 +130,9 @@ public record EventfulPlan(
       events.stream().filter(EventKind::isCheap).forEach(schedule::add);
     }
     schedule.addAll(events);
-    schedule.removeIf(
-        event ->
-            event.setup() != setup
-                || (!SilkVariants.isSilkKv(together.get(0)) && EtcdScript.LACKS.contains(event)));
+    schedule.removeIf(event ->
+        event.setup() != setup
+            || (!SilkVariants.isSilkKv(together.get(0)) && EtcdScript.LACKS.contains(event)));
     SystemTurn<EventCluster, Played> warmUp =
         (cluster, unused) -> {
           cluster.warmUp(setup);

@@ -34,14 +34,13 @@ public record EventfulResult(
   private Document sideBySide(List<EventKind> events) {
     List<String> titles = new ArrayList<>(List.of("Event"));
     names()
-        .forEach(
-            system ->
-                titles.addAll(
-                    List.of(
-                        SystemFacts.title(system) + ": first time, ms",
-                        "Median (range)",
-                        "Slowest call",
-                        "Failed")));
+        .forEach(system ->
+            titles.addAll(
+                List.of(
+                    SystemFacts.title(system) + ": first time, ms",
+                    "Median (range)",
+                    "Slowest call",
+                    "Failed")));
     Sheet sheet = new Sheet(1, titles.stream());
     for (EventKind event : events) {
       List<Cell> cells = new ArrayList<>();
@@ -86,19 +85,18 @@ public record EventfulResult(
             "p99 from 5 s",
             "Worst second from 5 s",
             "Failed");
-    forEachFault(
-        (event, system) -> {
-          EventSamples own = of(system, event);
-          sheet.row(
-              event.title(),
-              SystemFacts.title(system),
-              own.cell(one -> one.p99Millis(-EventCluster.FAULT_LEAD_SECONDS, 0).value()),
-              own.cell(EventSample::slowestMillis),
-              own.cell(one -> one.p99Millis(EARLY, SETTLED).max()),
-              own.cell(one -> one.p99Millis(SETTLED, (int) one.seconds()).value()),
-              own.cell(one -> one.p99Millis(SETTLED, (int) one.seconds()).max()),
-              Cell.count((double) own.failed()));
-        });
+    forEachFault((event, system) -> {
+      EventSamples own = of(system, event);
+      sheet.row(
+          event.title(),
+          SystemFacts.title(system),
+          own.cell(one -> one.p99Millis(-EventCluster.FAULT_LEAD_SECONDS, 0).value()),
+          own.cell(EventSample::slowestMillis),
+          own.cell(one -> one.p99Millis(EARLY, SETTLED).max()),
+          own.cell(one -> one.p99Millis(SETTLED, (int) one.seconds()).value()),
+          own.cell(one -> one.p99Millis(SETTLED, (int) one.seconds()).max()),
+          Cell.count((double) own.failed()));
+    });
     return new Document().table(sheet);
   }
 

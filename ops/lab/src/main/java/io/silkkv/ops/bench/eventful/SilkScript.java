@@ -207,12 +207,11 @@ final class SilkScript implements EventScript {
     admin
         .map()
         .leaders()
-        .forEach(
-            (led, node) -> {
-              if (node.equals(nodes.get(follower))) {
-                admin.moveLeader(led, nodes.get(leader));
-              }
-            });
+        .forEach((led, node) -> {
+          if (node.equals(nodes.get(follower))) {
+            admin.moveLeader(led, nodes.get(leader));
+          }
+        });
     String leads = silk.endpoints().get(leader);
     String follows = silk.endpoints().get(follower);
     long group = shardAt(FIRST_QUARTER).groupNumber();

@@ -52,13 +52,12 @@ record SdkStore(KvClient client) implements Store.Reference {
 
   @Override
   public void transact(List<String> keys) {
-    client.transact(
-        tx -> {
-          for (Optional<KvEntry> entry : tx.batchGet(bytes(keys))) {
-            tx.put(entry.orElseThrow().keyText(), Store.changed(text(entry)));
-          }
-          return true;
-        });
+    client.transact(tx -> {
+      for (Optional<KvEntry> entry : tx.batchGet(bytes(keys))) {
+        tx.put(entry.orElseThrow().keyText(), Store.changed(text(entry)));
+      }
+      return true;
+    });
   }
 
   @Override

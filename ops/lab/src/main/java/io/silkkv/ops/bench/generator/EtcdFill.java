@@ -68,16 +68,15 @@ final class EtcdFill implements AsyncLoadTarget.Puts {
     var unused =
         commit
             .apply(batch.stream().map(Waiting::put).toArray(Op[]::new))
-            .whenComplete(
-                (reply, failure) -> {
-                  sendNext();
-                  for (Waiting each : batch) {
-                    if (failure == null) {
-                      each.done().complete(null);
-                    } else {
-                      each.done().completeExceptionally(failure);
-                    }
-                  }
-                });
+            .whenComplete((reply, failure) -> {
+              sendNext();
+              for (Waiting each : batch) {
+                if (failure == null) {
+                  each.done().complete(null);
+                } else {
+                  each.done().completeExceptionally(failure);
+                }
+              }
+            });
   }
 }

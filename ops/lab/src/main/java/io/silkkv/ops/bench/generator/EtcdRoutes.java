@@ -79,15 +79,14 @@ final class EtcdRoutes {
     var unused =
         request
             .apply(attempt.at().index)
-            .whenComplete(
-                (reply, error) -> {
-                  end(attempt, error);
-                  if (error == null) {
-                    result.complete(reply);
-                  } else {
-                    result.completeExceptionally(error);
-                  }
-                });
+            .whenComplete((reply, error) -> {
+              end(attempt, error);
+              if (error == null) {
+                result.complete(reply);
+              } else {
+                result.completeExceptionally(error);
+              }
+            });
     return result;
   }
 

@@ -107,10 +107,9 @@ final class EtcdTarget implements ClusterTarget {
     return CompletableFuture.supplyAsync(
             () -> Futures.getUnchecked(reply),
             whenDone -> reply.addListener(whenDone, Runnable::run))
-        .thenApply(
-            status ->
-                new EtcdRoutes.Status(
-                    status.getRaftTerm(), status.getLeader() == status.getHeader().getMemberId()));
+        .thenApply(status ->
+            new EtcdRoutes.Status(
+                status.getRaftTerm(), status.getLeader() == status.getHeader().getMemberId()));
   }
 
   private <T extends Response> CompletableFuture<T> call(
@@ -135,12 +134,13 @@ final class EtcdTarget implements ClusterTarget {
   private <T extends Response> CompletableFuture<Void> write(
       Function<KV, CompletableFuture<T>> request) {
     AtomicBoolean sent = new AtomicBoolean();
-    return call(kv -> {
-          if (sent.getAndSet(true)) {
-            writeRepeated.run();
-          }
-          return request.apply(kv);
-        })
+    return call(
+            kv -> {
+              if (sent.getAndSet(true)) {
+                writeRepeated.run();
+              }
+              return request.apply(kv);
+            })
         .thenAccept(written -> {});
   }
 

@@ -76,15 +76,14 @@ public final class PeerRetries {
       after(ATTEMPT_TIMEOUT, next);
       var unused =
           send()
-              .whenComplete(
-                  (value, error) -> {
-                    if (error == null) {
-                      result.complete(value);
-                    } else {
-                      lastError = error.toString();
-                      after(FIRST_PAUSE.multipliedBy(1L << Math.min(number, MAX_DOUBLINGS)), next);
-                    }
-                  });
+              .whenComplete((value, error) -> {
+                if (error == null) {
+                  result.complete(value);
+                } else {
+                  lastError = error.toString();
+                  after(FIRST_PAUSE.multipliedBy(1L << Math.min(number, MAX_DOUBLINGS)), next);
+                }
+              });
     }
 
     private CompletableFuture<T> send() {

@@ -44,19 +44,18 @@ final class RespTarget implements ClusterTarget {
 
   private void serve(BlockingQueue<Call> calls, Step step) {
     var unused =
-        threads.submit(
-            () -> {
-              while (true) {
-                Call call = calls.take();
-                try {
-                  step.take(call);
-                } catch (IOException e) {
-                  // A late reply would be taken for that of the next call.
-                  connection.close();
-                  call.reply().completeExceptionally(e);
-                }
-              }
-            });
+        threads.submit(() -> {
+          while (true) {
+            Call call = calls.take();
+            try {
+              step.take(call);
+            } catch (IOException e) {
+              // A late reply would be taken for that of the next call.
+              connection.close();
+              call.reply().completeExceptionally(e);
+            }
+          }
+        });
   }
 
   private void send(Call call) throws IOException {

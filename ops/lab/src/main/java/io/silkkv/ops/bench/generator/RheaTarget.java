@@ -73,38 +73,35 @@ final class RheaTarget implements ClusterTarget {
   private <T extends @Nullable Object> CompletableFuture<T> retried(
       Supplier<CompletableFuture<T>> request) {
     AtomicBoolean sent = new AtomicBoolean();
-    return retries.call(
-        () -> {
-          if (sent.getAndSet(true)) {
-            resending.run();
-          }
-          return request
-              .get()
-              .whenComplete(
-                  (value, error) -> {
-                    if (error != null) {
-                      askForLeaders();
-                    }
-                  });
-        });
+    return retries.call(() -> {
+      if (sent.getAndSet(true)) {
+        resending.run();
+      }
+      return request
+          .get()
+          .whenComplete((value, error) -> {
+            if (error != null) {
+              askForLeaders();
+            }
+          });
+    });
   }
 
   /** Once at a time, and not on the thread that brings answers. */
   private void askForLeaders() {
     if (asking.compareAndSet(false, true)) {
-      leaders.execute(
-          () -> {
-            try {
-              for (int i = 0; i < regions; i++) {
-                Endpoint unused = leader(RheaOptions.FIRST_REGION + i);
-              }
-            } catch (RouteTableException e) {
-              // None yet: the next call that fails asks again.
-              return;
-            } finally {
-              asking.set(false);
-            }
-          });
+      leaders.execute(() -> {
+        try {
+          for (int i = 0; i < regions; i++) {
+            Endpoint unused = leader(RheaOptions.FIRST_REGION + i);
+          }
+        } catch (RouteTableException e) {
+          // None yet: the next call that fails asks again.
+          return;
+        } finally {
+          asking.set(false);
+        }
+      });
     }
   }
 

@@ -86,9 +86,8 @@ final class SilkTarget implements ClusterTarget {
     ShardMap map = ShardMap.fromProto(answer.getMap());
     return answer.getLeadersList().stream()
         .filter(leader -> leader.getShardId() == map.shards().get(0).shardId())
-        .filter(
-            leader ->
-                !leader.getNodeId().isEmpty() && leader.getNodeId().equals(answer.getNodeId()))
+        .filter(leader ->
+            !leader.getNodeId().isEmpty() && leader.getNodeId().equals(answer.getNodeId()))
         .map(leader -> map.node(leader.getNodeId()).address())
         .findFirst();
   }

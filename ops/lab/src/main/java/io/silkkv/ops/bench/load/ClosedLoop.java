@@ -134,12 +134,11 @@ public final class ClosedLoop {
           CompletableFuture<?> answer = run.start(slot, async.target());
           if (!answer.isDone()) {
             CompletableFuture<?> unused =
-                answer.whenComplete(
-                    (value, error) -> {
-                      if (run.ended(slot, run.now(), error)) {
-                        chain(slot, async);
-                      }
-                    });
+                answer.whenComplete((value, error) -> {
+                  if (run.ended(slot, run.now(), error)) {
+                    chain(slot, async);
+                  }
+                });
             return;
           }
           // An answer that is there already is handled here: a chain must not fill the stack.

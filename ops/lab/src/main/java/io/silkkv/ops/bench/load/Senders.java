@@ -118,12 +118,11 @@ final class Senders {
       slot.send(call, due, now);
       CompletableFuture<?> answer = run.start(slot, target);
       CompletableFuture<?> unused =
-          answer.whenComplete(
-              (value, error) -> {
-                if (run.ended(slot, run.now(), error)) {
-                  free.add(slot);
-                }
-              });
+          answer.whenComplete((value, error) -> {
+            if (run.ended(slot, run.now(), error)) {
+              free.add(slot);
+            }
+          });
       busy.free(now, run.now());
     }
   }

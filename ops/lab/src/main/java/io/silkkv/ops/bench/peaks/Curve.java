@@ -42,11 +42,10 @@ public record Curve(RunReport report, List<Step> steps) {
   static Curve of(RunReport report, String name) {
     Loads puts =
         Loads.of(report)
-            .where(
-                row ->
-                    row.op().equals("put")
-                        && row.workload().startsWith(name)
-                        && !row.workload().endsWith(PeakPlan.REVERSED));
+            .where(row ->
+                row.op().equals("put")
+                    && row.workload().startsWith(name)
+                    && !row.workload().endsWith(PeakPlan.REVERSED));
     return new Curve(report, puts.rows().stream().map(run -> step(report, run)).toList());
   }
 
@@ -123,13 +122,12 @@ public record Curve(RunReport report, List<Step> steps) {
       sheet.row(
           SystemFacts.title(system),
           rates().stream()
-              .map(
-                  rate ->
-                      of(system)
-                          .filter(step -> step.megabytes() == rate)
-                          .findFirst()
-                          .map(this::cell)
-                          .orElse(Cell.NONE))
+              .map(rate ->
+                  of(system)
+                      .filter(step -> step.megabytes() == rate)
+                      .findFirst()
+                      .map(this::cell)
+                      .orElse(Cell.NONE))
               .toList());
     }
     return sheet;
@@ -161,12 +159,11 @@ public record Curve(RunReport report, List<Step> steps) {
       List<Plot.Point> points =
           of(system)
               .sorted(Comparator.comparingDouble(Step::megabytes))
-              .map(
-                  step ->
-                      new Plot.Point(
-                          step.megabytes(),
-                          step.worst().value(),
-                          isHeld(step) ? Plot.Mark.DOT : Plot.Mark.CROSS))
+              .map(step ->
+                  new Plot.Point(
+                      step.megabytes(),
+                      step.worst().value(),
+                      isHeld(step) ? Plot.Mark.DOT : Plot.Mark.CROSS))
               .toList();
       panels.add(
           new Plot.Panel(

@@ -119,12 +119,11 @@ final class OverloadCurve {
     List<Plot.Trace> goodput = against(step -> step.settled().getAverage());
     List<Plot.Trace> gets = against(step -> step.gets().millis(Metric.P99_US).value());
     List<Plot.Trace> time =
-        traces(
-            own ->
-                own.stream()
-                    .filter(step -> step.offered() == highest)
-                    .flatMap(step -> minutes(step.windows()).stream())
-                    .toList());
+        traces(own ->
+            own.stream()
+                .filter(step -> step.offered() == highest)
+                .flatMap(step -> minutes(step.windows()).stream())
+                .toList());
     Axis offered = Axis.linear("Offered, MB/s of puts", Plot.values(goodput, Plot.Point::x));
     return new Plot(
         file,
@@ -154,11 +153,10 @@ final class OverloadCurve {
 
   /** A statistic against the offered rate. */
   private List<Plot.Trace> against(Function<Step, Double> statistic) {
-    return traces(
-        own ->
-            own.stream()
-                .map(step -> new Plot.Point(step.offered(), statistic.apply(step), Plot.Mark.DOT))
-                .toList());
+    return traces(own ->
+        own.stream()
+            .map(step -> new Plot.Point(step.offered(), statistic.apply(step), Plot.Mark.DOT))
+            .toList());
   }
 
   private List<Plot.Trace> traces(Function<List<Step>, List<Plot.Point>> points) {

@@ -26,10 +26,8 @@ final class OverloadSweep {
   /** The loads in their order, each of one round. */
   static List<Peaks> steps(Peaks capacity) {
     return STEPS.stream()
-        .map(
-            times ->
-                capacity.lasting(
-                    times, times == HIGHEST ? capacity.mostRounds() : capacity.rounds()))
+        .map(times ->
+            capacity.lasting(times, times == HIGHEST ? capacity.mostRounds() : capacity.rounds()))
         .toList();
   }
 

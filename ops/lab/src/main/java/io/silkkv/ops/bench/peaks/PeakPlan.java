@@ -141,10 +141,8 @@ public record PeakPlan(
     peaks.start().ifPresent(start -> warmUp.add(new PeakStep(this, rate, start, pass + first, 1)));
     peaks
         .warmUp()
-        .forEach(
-            part ->
-                warmUp.add(
-                    new PeakStep(this, rate, part, pass + Loads.WARM_UP, warmUp.size() + 1)));
+        .forEach(part ->
+            warmUp.add(new PeakStep(this, rate, part, pass + Loads.WARM_UP, warmUp.size() + 1)));
     return warmUp;
   }
 
@@ -163,14 +161,13 @@ public record PeakPlan(
           return cluster;
         };
     return Scenario.of(List.of(name), environment, warmUp(name, pass))
-        .then(
-            runner -> {
-              if (peaks.isOverload()) {
-                OverloadSweep.run(this, pass, runner, runner.system(name));
-              } else {
-                new PeakRounds(this, pass, runner, runner.system(name)).search();
-              }
-            });
+        .then(runner -> {
+          if (peaks.isOverload()) {
+            OverloadSweep.run(this, pass, runner, runner.system(name));
+          } else {
+            new PeakRounds(this, pass, runner, runner.system(name)).search();
+          }
+        });
   }
 
   ClusterEnvironment environment(String system) {

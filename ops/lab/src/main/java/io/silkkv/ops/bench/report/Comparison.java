@@ -58,11 +58,10 @@ public final class Comparison {
 
   private static Optional<Row> find(RunReport report, Row like) {
     return report.rows().stream()
-        .filter(
-            row ->
-                row.system().equals(like.system())
-                    && row.workload().equals(like.workload())
-                    && row.op().equals(like.op()))
+        .filter(row ->
+            row.system().equals(like.system())
+                && row.workload().equals(like.workload())
+                && row.op().equals(like.op()))
         .findFirst();
   }
 
@@ -109,13 +108,12 @@ public final class Comparison {
   /** What differs between the runs: their machines, and the options of their systems. */
   private static List<String> differences(RunReport old, RunReport now) {
     return Maps.difference(facts(old), facts(now)).entriesDiffering().entrySet().stream()
-        .map(
-            fact ->
-                fact.getKey()
-                    + " was "
-                    + fact.getValue().leftValue()
-                    + ", is "
-                    + fact.getValue().rightValue())
+        .map(fact ->
+            fact.getKey()
+                + " was "
+                + fact.getValue().leftValue()
+                + ", is "
+                + fact.getValue().rightValue())
         .toList();
   }
 

@@ -75,9 +75,8 @@ public record Loads(List<Row> rows) {
   public Cell failed() {
     return Cell.count(
         rows.stream()
-            .mapToDouble(
-                row ->
-                    row.statistic(Metric.ERRORS).value() + row.statistic(Metric.UNANSWERED).value())
+            .mapToDouble(row ->
+                row.statistic(Metric.ERRORS).value() + row.statistic(Metric.UNANSWERED).value())
             .sum());
   }
 
@@ -97,15 +96,14 @@ public record Loads(List<Row> rows) {
     for (String system : systems()) {
       for (String op : OPS) {
         Loads own = of(system, op);
-        own.rows.forEach(
-            row ->
-                sheet.row(
-                    SystemFacts.title(system),
-                    op,
-                    TAIL.stream().map(own::millis).toList(),
-                    own.millis(Metric.WORST_P99_US),
-                    own.failed(),
-                    Cell.count(row.statistic(Metric.DEBT_BYTES_END).max() / (1 << 20))));
+        own.rows.forEach(row ->
+            sheet.row(
+                SystemFacts.title(system),
+                op,
+                TAIL.stream().map(own::millis).toList(),
+                own.millis(Metric.WORST_P99_US),
+                own.failed(),
+                Cell.count(row.statistic(Metric.DEBT_BYTES_END).max() / (1 << 20))));
       }
     }
     return new Document().table(sheet);

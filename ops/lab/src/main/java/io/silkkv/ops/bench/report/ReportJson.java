@@ -54,11 +54,10 @@ public final class ReportJson {
   private static final Gson GSON =
       JsonNumbers.gson()
           .disableHtmlEscaping()
-          .setFieldNamingStrategy(
-              field ->
-                  NAMES.getOrDefault(
-                      field.getName(),
-                      FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES.translateName(field)))
+          .setFieldNamingStrategy(field ->
+              NAMES.getOrDefault(
+                  field.getName(),
+                  FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES.translateName(field)))
           .registerTypeAdapter(Row.class, (JsonSerializer<Row>) (row, type, unused) -> row(row))
           .registerTypeAdapter(
               Row.class,

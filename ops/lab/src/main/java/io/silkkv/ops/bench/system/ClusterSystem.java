@@ -155,21 +155,19 @@ public interface ClusterSystem extends AutoCloseable {
   /** Ends a member without asking (SIGKILL). */
   default void kill(int member) throws InterruptedException {
     ProcessHandle.of(pid(member))
-        .ifPresent(
-            process -> {
-              process.destroyForcibly();
-              process.onExit().join();
-            });
+        .ifPresent(process -> {
+          process.destroyForcibly();
+          process.onExit().join();
+        });
   }
 
   /** Asks a member to end (SIGTERM), and waits for that. */
   default void stop(int member) throws InterruptedException {
     ProcessHandle.of(pid(member))
-        .ifPresent(
-            process -> {
-              process.destroy();
-              process.onExit().join();
-            });
+        .ifPresent(process -> {
+          process.destroy();
+          process.onExit().join();
+        });
   }
 
   /** Starts a stopped member again with its data, and waits until it serves. */

@@ -99,9 +99,8 @@ final class StageCosts {
     if (!after.isEmpty()) {
       Totals totals = byLoad.computeIfAbsent(load, first -> new Totals());
       totals.calls += calls;
-      after.forEach(
-          (thread, millis) ->
-              totals.millis.merge(thread, millis - before.getOrDefault(thread, 0.0), Double::sum));
+      after.forEach((thread, millis) ->
+          totals.millis.merge(thread, millis - before.getOrDefault(thread, 0.0), Double::sum));
     }
   }
 

@@ -53,12 +53,11 @@ record ReadSteps(TransactionSteps steps) {
           Drive.closed(ClusterOp.PUT, 1, steps.seconds()),
           (n, value) ->
               CompletableFuture.completedFuture(
-                  client.transact(
-                      tx -> {
-                        reads.accept(tx);
-                        tx.put(steps.key(PREFIXES.get(0), "v", n), value);
-                        return true;
-                      })));
+                  client.transact(tx -> {
+                    reads.accept(tx);
+                    tx.put(steps.key(PREFIXES.get(0), "v", n), value);
+                    return true;
+                  })));
     };
   }
 

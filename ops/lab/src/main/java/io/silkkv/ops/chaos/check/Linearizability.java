@@ -224,9 +224,8 @@ public final class Linearizability {
       }
     }
     Set<Configuration> frugal = new HashSet<>();
-    least.forEach(
-        (closed, spent) ->
-            spent.forEach(s -> frugal.add(new Configuration(closed.state(), closed.done() | s))));
+    least.forEach((closed, spent) ->
+        spent.forEach(s -> frugal.add(new Configuration(closed.state(), closed.done() | s))));
     return frugal;
   }
 

@@ -56,11 +56,9 @@ public final class LostShards {
         groups.stream().collect(Collectors.groupingBy(GroupStatus::getNumber));
     byNumber
         .values()
-        .removeIf(
-            all ->
-                all.stream()
-                    .anyMatch(
-                        one -> one.getLeaderReady() || 2 * all.size() <= one.getVotersCount()));
+        .removeIf(all ->
+            all.stream()
+                .anyMatch(one -> one.getLeaderReady() || 2 * all.size() <= one.getVotersCount()));
     return byNumber.keySet();
   }
 

@@ -66,17 +66,16 @@ public record Ownership(ShardMap map) {
   public List<String> orphans(String node, Path data) throws IOException {
     Set<Path> wanted = new HashSet<>();
     placed(node)
-        .forEach(
-            (group, shards) -> {
-              UUID id = ShardMap.groupId(map.clusterId(), group);
-              wanted.add(data.resolve("raft/" + id));
-              wanted.add(data.resolve("witness/" + id));
-              wanted.add(data.resolve("shards/" + group));
-              for (long shard : shards) {
-                wanted.add(data.resolve("shards/" + shard));
-                wanted.add(data.resolve("shards/" + shard + "/engine"));
-              }
-            });
+        .forEach((group, shards) -> {
+          UUID id = ShardMap.groupId(map.clusterId(), group);
+          wanted.add(data.resolve("raft/" + id));
+          wanted.add(data.resolve("witness/" + id));
+          wanted.add(data.resolve("shards/" + group));
+          for (long shard : shards) {
+            wanted.add(data.resolve("shards/" + shard));
+            wanted.add(data.resolve("shards/" + shard + "/engine"));
+          }
+        });
     wanted.add(data.resolve("shards/backups"));
     wanted.add(data.resolve("shards/staged"));
     wanted.add(data.resolve("shards/history"));

@@ -104,14 +104,13 @@ public final class DockerCluster implements ChaosCluster {
   private void equip(String node, GenericContainer<?> container) {
     // In place of the test kit's variables: the node sizes itself as in production.
     container.setEnv(List.of("SILKKV_NODE_DATA_DIR=" + DATA_DIR));
-    container.withCreateContainerCmdModifier(
-        create -> {
-          create.withHealthcheck(new HealthCheck().withTest(List.of("NONE")));
-          Objects.requireNonNull(create.getHostConfig())
-              .withMemory(MEMORY_BYTES)
-              .withMemorySwap(MEMORY_BYTES)
-              .withBinds(new Bind(disk(node).toString(), new Volume(DATA_DIR)));
-        });
+    container.withCreateContainerCmdModifier(create -> {
+      create.withHealthcheck(new HealthCheck().withTest(List.of("NONE")));
+      Objects.requireNonNull(create.getHostConfig())
+          .withMemory(MEMORY_BYTES)
+          .withMemorySwap(MEMORY_BYTES)
+          .withBinds(new Bind(disk(node).toString(), new Volume(DATA_DIR)));
+    });
   }
 
   GenericContainer<?> container(String node) {

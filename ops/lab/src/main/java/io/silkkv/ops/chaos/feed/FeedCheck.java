@@ -95,15 +95,14 @@ public final class FeedCheck implements AutoCloseable {
           client
               .async()
               .increment(tally.key(), 1)
-              .handle(
-                  (result, failure) -> {
-                    if (failure == null) {
-                      tally.returned(before, result);
-                    } else if (failure instanceof KvException known && !known.maybeApplied()) {
-                      tally.refused();
-                    }
-                    return true;
-                  }));
+              .handle((result, failure) -> {
+                if (failure == null) {
+                  tally.returned(before, result);
+                } else if (failure instanceof KvException known && !known.maybeApplied()) {
+                  tally.refused();
+                }
+                return true;
+              }));
     }
     calls.forEach(CompletableFuture::join);
   }
@@ -116,12 +115,11 @@ public final class FeedCheck implements AutoCloseable {
     }
     boolean answered =
         persist(lessor::allGone)
-            && persist(
-                () -> {
-                  lessor.lastLook();
-                  ledger.tallies.forEach(tally -> tally.ended(value(tally)));
-                  return true;
-                });
+            && persist(() -> {
+              lessor.lastLook();
+              ledger.tallies.forEach(tally -> tally.ended(value(tally)));
+              return true;
+            });
     for (Watcher watcher : watchers) {
       if (answered && ledger.incidents().isEmpty() && !persist(watcher::complete)) {
         watcher.giveUp();

@@ -103,11 +103,10 @@ public final class ColdKeys implements SideCheck {
     KvClient quick = client.withDeadline(CALL_DEADLINE);
     try {
       if (random.nextBoolean()) {
-        key.update(
-                (old, next) ->
-                    quick
-                        .write(KvBatch.create().ifValue(key.name(), old).put(key.name(), next))
-                        .applied())
+        key.update((old, next) ->
+                quick
+                    .write(KvBatch.create().ifValue(key.name(), old).put(key.name(), next))
+                    .applied())
             .ifPresent(this::found);
       } else {
         check(

@@ -222,11 +222,10 @@ final class GreedyClient implements AutoCloseable {
   @Override
   public void close() {
     // gRPC frees the replies of a call only when they are asked for, even after its end.
-    calls.forEach(
-        call -> {
-          call.cancel("the strike is over", null);
-          call.request(Integer.MAX_VALUE);
-        });
+    calls.forEach(call -> {
+      call.cancel("the strike is over", null);
+      call.request(Integer.MAX_VALUE);
+    });
     channels.forEach(ManagedChannel::shutdownNow);
   }
 }

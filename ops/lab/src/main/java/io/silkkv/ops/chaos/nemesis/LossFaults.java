@@ -154,12 +154,11 @@ final class LossFaults {
   private static boolean isRedundant(Scene scene) {
     try {
       return scene.supervisor().admin().map().shards().all().stream()
-          .allMatch(
-              shard ->
-                  shard.replicas().stream()
-                          .filter(replica -> replica.role() == ReplicaRef.Role.VOTER)
-                          .count()
-                      >= 3);
+          .allMatch(shard ->
+              shard.replicas().stream()
+                      .filter(replica -> replica.role() == ReplicaRef.Role.VOTER)
+                      .count()
+                  >= 3);
     } catch (OpsException nobodyAnswers) {
       return false;
     }

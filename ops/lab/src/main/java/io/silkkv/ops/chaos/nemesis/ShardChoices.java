@@ -39,13 +39,12 @@ record ShardChoices(ShardMap first, ShardMap map, Random random) {
       return gather();
     }
     return any(resting())
-        .map(
-            shard ->
-                new ShardChange.Handover(
-                    shard,
-                    any(inOtherGroups(shard).filter(other -> nodes(other).equals(nodes(shard))))
-                        .map(Shard::groupNumber)
-                        .orElse(AdminClient.NEW_GROUP)));
+        .map(shard ->
+            new ShardChange.Handover(
+                shard,
+                any(inOtherGroups(shard).filter(other -> nodes(other).equals(nodes(shard))))
+                    .map(Shard::groupNumber)
+                    .orElse(AdminClient.NEW_GROUP)));
   }
 
   Optional<ShardChange> move() {
@@ -53,10 +52,8 @@ record ShardChoices(ShardMap first, ShardMap map, Random random) {
       return gather();
     }
     return any(resting())
-        .flatMap(
-            shard ->
-                move(
-                    shard, nodes(shard).stream(), map.nodes().stream().map(node -> node.nodeId())));
+        .flatMap(shard ->
+            move(shard, nodes(shard).stream(), map.nodes().stream().map(node -> node.nodeId())));
   }
 
   private Optional<ShardChange> move(Shard shard, Stream<String> from, Stream<String> to) {
@@ -112,11 +109,10 @@ record ShardChoices(ShardMap first, ShardMap map, Random random) {
   private Optional<ShardChange> gather() {
     return resting()
         .min(Comparator.comparingInt(this::groupSize))
-        .flatMap(
-            shard ->
-                inOtherGroups(shard)
-                    .min(Comparator.comparingLong(other -> surplus(shard, other).count()))
-                    .flatMap(home -> approach(shard, home)));
+        .flatMap(shard ->
+            inOtherGroups(shard)
+                .min(Comparator.comparingLong(other -> surplus(shard, other).count()))
+                .flatMap(home -> approach(shard, home)));
   }
 
   private Optional<ShardChange> approach(Shard shard, Shard home) {

@@ -69,9 +69,8 @@ final class ShardFaults {
       Scene scene, Function<ShardChoices, Optional<ShardChange>> draw) {
     return scene
         .choices()
-        .flatMap(
-            choices ->
-                draw.apply(choices).map(change -> new ShardFaults(scene, choices.map(), change)));
+        .flatMap(choices ->
+            draw.apply(choices).map(change -> new ShardFaults(scene, choices.map(), change)));
   }
 
   private void withRepeatedCalls() throws IOException, InterruptedException {

@@ -78,9 +78,8 @@ record SequentialMap(NavigableMap<Integer, Cell> cells) {
     return (read.reversed() ? range.descendingMap() : range)
         .entrySet().stream()
             .limit(read.limit() == 0 ? Long.MAX_VALUE : read.limit())
-            .map(
-                cell ->
-                    new Sight.Row(cell.getKey(), cell.getValue().value, cell.getValue().version))
+            .map(cell ->
+                new Sight.Row(cell.getKey(), cell.getValue().value, cell.getValue().version))
             .toList();
   }
 

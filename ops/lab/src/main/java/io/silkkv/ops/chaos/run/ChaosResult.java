@@ -148,15 +148,14 @@ public record ChaosResult(
             .collect(
                 Collectors.groupingBy(Strike.Completed::kind, TreeMap::new, Collectors.toList()));
     StringJoiner text = new StringJoiner(", ", "Completed: ", ".").setEmptyValue("");
-    kinds.forEach(
-        (kind, all) ->
-            text.add(
-                String.format(
-                    Locale.ROOT,
-                    "%ss %d (%d with kill -9)",
-                    kind,
-                    all.size(),
-                    all.stream().filter(Strike.Completed::killed).count())));
+    kinds.forEach((kind, all) ->
+        text.add(
+            String.format(
+                Locale.ROOT,
+                "%ss %d (%d with kill -9)",
+                kind,
+                all.size(),
+                all.stream().filter(Strike.Completed::killed).count())));
     return text.toString();
   }
 }

@@ -87,22 +87,21 @@ final class LeakCheck {
     List<Finding> findings = new ArrayList<>();
     double end = samples.stream().mapToDouble(ResourceSample::second).max().orElse(0);
     lives(samples)
-        .forEach(
-            (life, own) -> {
-              ResourceSample last = own.get(own.size() - 1);
-              double born =
-                  own.stream()
-                      .filter(s -> s.replicas() > 0)
-                      .mapToDouble(ResourceSample::second)
-                      .findFirst()
-                      .orElse(Double.POSITIVE_INFINITY);
-              List<ResourceSample> settled =
-                  own.stream().filter(s -> s.second() - born >= SETTLED_SECONDS).toList();
-              // Anything shorter has no baseline; older processes are gone.
-              if (settled.size() >= 2 && end - last.second() < 5) {
-                compare(life, settled.get(0), last, findings);
-              }
-            });
+        .forEach((life, own) -> {
+          ResourceSample last = own.get(own.size() - 1);
+          double born =
+              own.stream()
+                  .filter(s -> s.replicas() > 0)
+                  .mapToDouble(ResourceSample::second)
+                  .findFirst()
+                  .orElse(Double.POSITIVE_INFINITY);
+          List<ResourceSample> settled =
+              own.stream().filter(s -> s.second() - born >= SETTLED_SECONDS).toList();
+          // Anything shorter has no baseline; older processes are gone.
+          if (settled.size() >= 2 && end - last.second() < 5) {
+            compare(life, settled.get(0), last, findings);
+          }
+        });
     return findings;
   }
 

@@ -25,26 +25,24 @@ record ReplicaPositions(Map<Long, Map<String, Standing>> shards) {
 
   static ReplicaPositions of(Map<String, NodeStatus> nodes) {
     Map<Long, Map<String, Standing>> shards = new TreeMap<>();
-    nodes.forEach(
-        (node, status) -> {
-          for (ReplicaStatus replica : status.getReplicasList()) {
-            shards
-                .computeIfAbsent(replica.getShardId(), shard -> new TreeMap<>())
-                .put(node, new Standing(replica.getShardAppliedIndex(), replica.getSequence()));
-          }
-        });
+    nodes.forEach((node, status) -> {
+      for (ReplicaStatus replica : status.getReplicasList()) {
+        shards
+            .computeIfAbsent(replica.getShardId(), shard -> new TreeMap<>())
+            .put(node, new Standing(replica.getShardAppliedIndex(), replica.getSequence()));
+      }
+    });
     return new ReplicaPositions(shards);
   }
 
   /** Shards whose replicas are not equally far. */
   List<String> apart() {
     List<String> apart = new ArrayList<>();
-    shards.forEach(
-        (shard, replicas) -> {
-          if (replicas.values().stream().distinct().count() > 1) {
-            apart.add("shard " + shard + ": " + replicas);
-          }
-        });
+    shards.forEach((shard, replicas) -> {
+      if (replicas.values().stream().distinct().count() > 1) {
+        apart.add("shard " + shard + ": " + replicas);
+      }
+    });
     return apart;
   }
 
@@ -56,16 +54,15 @@ record ReplicaPositions(Map<Long, Map<String, Standing>> shards) {
    */
   List<String> diverged(ReplicaPositions before) {
     List<String> diverged = new ArrayList<>();
-    shards.forEach(
-        (shard, replicas) -> {
-          boolean stands = replicas.equals(before.shards.get(shard));
-          boolean sameEntries =
-              replicas.values().stream().map(Standing::applied).distinct().count() == 1;
-          boolean same = replicas.values().stream().distinct().count() == 1;
-          if (stands && sameEntries && !same) {
-            diverged.add("shard " + shard + ": " + replicas);
-          }
-        });
+    shards.forEach((shard, replicas) -> {
+      boolean stands = replicas.equals(before.shards.get(shard));
+      boolean sameEntries =
+          replicas.values().stream().map(Standing::applied).distinct().count() == 1;
+      boolean same = replicas.values().stream().distinct().count() == 1;
+      if (stands && sameEntries && !same) {
+        diverged.add("shard " + shard + ": " + replicas);
+      }
+    });
     return diverged;
   }
 }

@@ -119,13 +119,12 @@ public final class TransactionCheck implements SideCheck {
 
   private void repeat(int number, Consumer<TxnClient> step) {
     TxnClient caller = caller(number);
-    run(
-        () -> {
-          while (!over.await(untilBeat(), TimeUnit.NANOSECONDS)) {
-            step.accept(caller);
-          }
-          return null;
-        });
+    run(() -> {
+      while (!over.await(untilBeat(), TimeUnit.NANOSECONDS)) {
+        step.accept(caller);
+      }
+      return null;
+    });
   }
 
   private long untilBeat() {
@@ -133,16 +132,15 @@ public final class TransactionCheck implements SideCheck {
   }
 
   private void run(Callable<Void> task) {
-    threads.execute(
-        () -> {
-          try {
-            task.call();
-          } catch (InterruptedException givenUp) {
-            Thread.currentThread().interrupt();
-          } catch (Exception e) {
-            incidents.add(Finding.of("values", "a caller of transactions failed: " + e));
-          }
-        });
+    threads.execute(() -> {
+      try {
+        task.call();
+      } catch (InterruptedException givenUp) {
+        Thread.currentThread().interrupt();
+      } catch (Exception e) {
+        incidents.add(Finding.of("values", "a caller of transactions failed: " + e));
+      }
+    });
   }
 
   @Override

@@ -58,11 +58,10 @@ final class TxnClient {
       call.run(key -> values.getOrDefault(key, ""), values::put);
       return true;
     }
-    return client.transact(
-        transaction -> {
-          call.run(key -> text(transaction.get(key)), transaction::put);
-          return true;
-        });
+    return client.transact(transaction -> {
+      call.run(key -> text(transaction.get(key)), transaction::put);
+      return true;
+    });
   }
 
   private boolean plainly(Lists.Call call, String key) {
@@ -91,15 +90,14 @@ final class TxnClient {
   }
 
   private boolean rewrite(Bank.Transfer transfer) {
-    return client.transact(
-        transaction -> {
-          for (var delta : transfer.deltas().entrySet()) {
-            long old =
-                transaction.get(delta.getKey()).map(e -> Long.parseLong(e.valueText())).orElse(0L);
-            transaction.put(delta.getKey(), Long.toString(old + delta.getValue()));
-          }
-          return true;
-        });
+    return client.transact(transaction -> {
+      for (var delta : transfer.deltas().entrySet()) {
+        long old =
+            transaction.get(delta.getKey()).map(e -> Long.parseLong(e.valueText())).orElse(0L);
+        transaction.put(delta.getKey(), Long.toString(old + delta.getValue()));
+      }
+      return true;
+    });
   }
 
   /** Whether the cluster answered. */

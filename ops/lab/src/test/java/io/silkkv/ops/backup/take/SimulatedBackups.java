@@ -112,9 +112,8 @@ public final class SimulatedBackups {
     } else {
       values
           .keySet()
-          .removeIf(
-              key ->
-                  KeyOrder.inRange(ByteString.copyFromUtf8(key), write.getKey(), write.getEnd()));
+          .removeIf(key ->
+              KeyOrder.inRange(ByteString.copyFromUtf8(key), write.getKey(), write.getEnd()));
     }
   }
 

@@ -72,13 +72,12 @@ class EnginesTest {
       for (int writer = 0; writer < writers; writer++) {
         int first = writer * each;
         ends.add(
-            pool.submit(
-                () -> {
-                  for (int i = 0; i < each; i++) {
-                    engine.put(key(first + i), new byte[VALUE_BYTES]);
-                  }
-                  return null;
-                }));
+            pool.submit(() -> {
+              for (int i = 0; i < each; i++) {
+                engine.put(key(first + i), new byte[VALUE_BYTES]);
+              }
+              return null;
+            }));
       }
       for (Future<?> end : ends) {
         end.get();

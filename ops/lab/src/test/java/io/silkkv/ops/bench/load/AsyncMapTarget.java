@@ -9,11 +9,10 @@ class AsyncMapTarget implements AsyncLoadTarget {
 
   @Override
   public CompletableFuture<Void> put(byte[] key, byte[] value) {
-    return done(
-        () -> {
-          store.put(key, value);
-          return null;
-        });
+    return done(() -> {
+      store.put(key, value);
+      return null;
+    });
   }
 
   @Override

@@ -83,14 +83,13 @@ class ClosedLoopTest {
     HeldTarget target = new HeldTarget();
     CompletableFuture<LoadResult> result = new CompletableFuture<>();
     Thread runner =
-        new Thread(
-            () -> {
-              try {
-                result.complete(run(9, 5, n -> LoadOp.put(n, 20), Driver.async(target, 3)));
-              } catch (InterruptedException e) {
-                result.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            result.complete(run(9, 5, n -> LoadOp.put(n, 20), Driver.async(target, 3)));
+          } catch (InterruptedException e) {
+            result.completeExceptionally(e);
+          }
+        });
     runner.start();
     await().until(() -> target.held.size() == 3);
     time.spend(2_000_000);

@@ -80,14 +80,13 @@ class LatencyRecorderTest {
     List<Thread> writers = new ArrayList<>();
     for (int t = 0; t < threads; t++) {
       Thread writer =
-          new Thread(
-              () -> {
-                for (int i = 0; i < perThread; i++) {
-                  // 50 seconds pass, many times faster than the closer samples.
-                  long end = (long) i * 50 * SECOND / perThread;
-                  recorder.answered(OpKind.PUT, end - 1, end);
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < perThread; i++) {
+              // 50 seconds pass, many times faster than the closer samples.
+              long end = (long) i * 50 * SECOND / perThread;
+              recorder.answered(OpKind.PUT, end - 1, end);
+            }
+          });
       writer.start();
       writers.add(writer);
     }

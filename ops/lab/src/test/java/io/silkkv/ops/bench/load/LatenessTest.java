@@ -115,13 +115,12 @@ class LatenessTest {
     pauses.poll();
     long ended = System.nanoTime();
     await()
-        .until(
-            () -> {
-              // The more is seen, the better it is known where the first pause was.
-              System.gc();
-              pauses.poll();
-              return pauses.between(began, ended);
-            });
+        .until(() -> {
+          // The more is seen, the better it is known where the first pause was.
+          System.gc();
+          pauses.poll();
+          return pauses.between(began, ended);
+        });
     assertThat(pauses.between(began - 60 * SECOND, began - 50 * SECOND)).isFalse();
   }
 }

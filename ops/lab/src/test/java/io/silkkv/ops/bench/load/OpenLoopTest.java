@@ -102,20 +102,19 @@ class OpenLoopTest {
     HeldTarget target = new HeldTarget();
     CompletableFuture<LoadResult> result = new CompletableFuture<>();
     Thread runner =
-        new Thread(
-            () -> {
-              try {
-                result.complete(
-                    loop.run(
-                        ScheduleTest.constant(3, 1),
-                        n -> LoadOp.put(n, 20),
-                        Driver.async(target, 2),
-                        oracle,
-                        LoadProgress.Listener.none()));
-              } catch (InterruptedException e) {
-                result.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            result.complete(
+                loop.run(
+                    ScheduleTest.constant(3, 1),
+                    n -> LoadOp.put(n, 20),
+                    Driver.async(target, 2),
+                    oracle,
+                    LoadProgress.Listener.none()));
+          } catch (InterruptedException e) {
+            result.completeExceptionally(e);
+          }
+        });
     runner.start();
     // The third is due at 2 s and finds both slots taken; 1.5 s later the first is answered.
     await().until(() -> target.held.size() == 2);
@@ -226,14 +225,13 @@ class OpenLoopTest {
         number -> {
           throw new IllegalArgumentException("no such workload");
         };
-    assertThatThrownBy(
-            () ->
-                loop.run(
-                    ScheduleTest.constant(1, 10),
-                    broken,
-                    Driver.blocking(new MapTarget(), 2),
-                    oracle,
-                    LoadProgress.Listener.none()))
+    assertThatThrownBy(() ->
+            loop.run(
+                ScheduleTest.constant(1, 10),
+                broken,
+                Driver.blocking(new MapTarget(), 2),
+                oracle,
+                LoadProgress.Listener.none()))
         .hasMessageContaining("load generator failed")
         .hasRootCauseMessage("no such workload");
   }

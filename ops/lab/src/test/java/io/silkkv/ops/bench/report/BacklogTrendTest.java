@@ -80,13 +80,12 @@ class BacklogTrendTest {
   void aBacklogMayMoveToAHigherLevel() {
     List<BacklogTrend.Point> points =
         node(1, 1, 0.4, 0, 6).stream()
-            .map(
-                at ->
-                    new BacklogTrend.Point(
-                        at.unmerged() + Math.min(at.flushed(), LAST),
-                        at.last(),
-                        at.flushed(),
-                        at.rewritten()))
+            .map(at ->
+                new BacklogTrend.Point(
+                    at.unmerged() + Math.min(at.flushed(), LAST),
+                    at.last(),
+                    at.flushed(),
+                    at.rewritten()))
             .toList();
 
     assertThat(BacklogTrend.of(points).verdict()).isEqualTo(RateVerdict.HELD);

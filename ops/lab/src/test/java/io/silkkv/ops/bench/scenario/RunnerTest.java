@@ -150,15 +150,10 @@ class RunnerTest {
   void theTerminalTellsItsWidth() {
     assertThat(
             Stream.of("72", "wide", "")
-                .map(
-                    columns ->
-                        Bench.width(
-                            new Console(
-                                System.out,
-                                System.err,
-                                false,
-                                () -> 0,
-                                Map.of("COLUMNS", columns)))))
+                .map(columns ->
+                    Bench.width(
+                        new Console(
+                            System.out, System.err, false, () -> 0, Map.of("COLUMNS", columns)))))
         .containsExactly(72, 100, 100);
   }
 }

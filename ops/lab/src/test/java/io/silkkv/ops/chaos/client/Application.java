@@ -101,13 +101,11 @@ public final class Application {
   <T> void expect(CompletableFuture<T> call, Consumer<T> answered, Consumer<KvException> failed) {
     unanswered++;
     var unused =
-        call.whenComplete(
-            (answer, thrown) -> {
-              unanswered--;
-              // The host reports what a check throws. The future would swallow it.
-              host.run(
-                  thrown == null ? () -> answered.accept(answer) : () -> explain(thrown, failed));
-            });
+        call.whenComplete((answer, thrown) -> {
+          unanswered--;
+          // The host reports what a check throws. The future would swallow it.
+          host.run(thrown == null ? () -> answered.accept(answer) : () -> explain(thrown, failed));
+        });
   }
 
   private void explain(Throwable thrown, Consumer<KvException> failed) {

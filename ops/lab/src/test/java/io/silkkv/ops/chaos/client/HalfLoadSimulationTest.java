@@ -81,10 +81,9 @@ class HalfLoadSimulationTest {
   private static int servedOfBurst(Application application, Duration time) {
     AtomicInteger served = new AtomicInteger();
     for (int i = 0; i < BURST; i++) {
-      application.host.run(
-          () ->
-              application.expect(
-                  application.client.async().get("b"), value -> served.incrementAndGet()));
+      application.host.run(() ->
+          application.expect(
+              application.client.async().get("b"), value -> served.incrementAndGet()));
     }
     application.world.run(time);
     return served.get();

@@ -70,12 +70,11 @@ final class Mirror {
   private CompletableFuture<Void> listen(KvWatch watch) {
     World world = application.world;
     world.after(world.between(1, 40_000), () -> application.host.run(watch::close));
-    return watch.listen(
-        event -> {
-          event.changes().forEach(this::apply);
-          token = WatchToken.parse(event.token().toString());
-          caughtUp |= event.caughtUp();
-        });
+    return watch.listen(event -> {
+      event.changes().forEach(this::apply);
+      token = WatchToken.parse(event.token().toString());
+      caughtUp |= event.caughtUp();
+    });
   }
 
   private void apply(KvChange change) {

@@ -143,18 +143,17 @@ final class OpenPuts {
       return;
     }
     String[] keys = some.stream().map(put -> put.key).toArray(String[]::new);
-    reader.host.run(
-        () ->
-            reader.expect(
-                reader.client.async().batchGet(keys),
-                found -> {
-                  for (int i = 0; i < keys.length; i++) {
-                    judge(some.get(i), found.get(i));
-                  }
-                  checked += keys.length;
-                  check();
-                },
-                failure -> check()));
+    reader.host.run(() ->
+        reader.expect(
+            reader.client.async().batchGet(keys),
+            found -> {
+              for (int i = 0; i < keys.length; i++) {
+                judge(some.get(i), found.get(i));
+              }
+              checked += keys.length;
+              check();
+            },
+            failure -> check()));
   }
 
   boolean areChecked() {

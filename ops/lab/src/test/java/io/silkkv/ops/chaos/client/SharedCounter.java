@@ -72,11 +72,10 @@ final class SharedCounter {
     CompletableFuture<Long> raised =
         application
             .calls()
-            .transact(
-                transaction -> {
-                  transaction.ifHeld(lock);
-                  return addOne(transaction);
-                });
+            .transact(transaction -> {
+              transaction.ifHeld(lock);
+              return addOne(transaction);
+            });
     check(application, raised);
     application.expect(
         raised.handle((value, failure) -> failure == null),
@@ -91,12 +90,11 @@ final class SharedCounter {
   private static CompletableFuture<Long> addOne(KvTransaction transaction) {
     return transaction
         .getAsync(COUNTER)
-        .thenApply(
-            found -> {
-              long next = found.map(entry -> Long.parseLong(entry.valueText())).orElse(0L) + 1;
-              transaction.put(COUNTER, Long.toString(next));
-              return next;
-            });
+        .thenApply(found -> {
+          long next = found.map(entry -> Long.parseLong(entry.valueText())).orElse(0L) + 1;
+          transaction.put(COUNTER, Long.toString(next));
+          return next;
+        });
   }
 
   private void check(Application application, CompletableFuture<Long> raised) {

@@ -23,13 +23,11 @@ class ColdKeyTest {
   @Test
   void aWriteOfUnknownOutcomeMayShowButNotGoAgain() {
     List<byte[]> values = new ArrayList<>();
-    assertThatThrownBy(
-            () ->
-                key.update(
-                    (old, next) -> {
-                      values.addAll(List.of(old, next));
-                      throw new IllegalStateException("no answer");
-                    }))
+    assertThatThrownBy(() ->
+            key.update((old, next) -> {
+              values.addAll(List.of(old, next));
+              throw new IllegalStateException("no answer");
+            }))
         .hasMessage("no answer");
 
     assertThat(key.read(values.get(0))).isEmpty();

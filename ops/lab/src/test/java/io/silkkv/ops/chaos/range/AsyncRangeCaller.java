@@ -21,18 +21,17 @@ record AsyncRangeCaller(World world, AsyncKvClient client) {
   CompletableFuture<?> carryOut(Ranges.Open call) {
     world.note("call " + call.plan);
     return send(call)
-        .whenComplete(
-            (versions, thrown) -> {
-              Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-              world.note("end of " + call.plan + (cause == null ? "" : ": failed"));
-              if (cause == null) {
-                call.end(WriteOutcome.COMMITTED, versions);
-              } else {
-                call.end(
-                    cause instanceof KvException kv ? SdkActions.outcome(kv) : WriteOutcome.REFUSED,
-                    Map.of());
-              }
-            });
+        .whenComplete((versions, thrown) -> {
+          Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+          world.note("end of " + call.plan + (cause == null ? "" : ": failed"));
+          if (cause == null) {
+            call.end(WriteOutcome.COMMITTED, versions);
+          } else {
+            call.end(
+                cause instanceof KvException kv ? SdkActions.outcome(kv) : WriteOutcome.REFUSED,
+                Map.of());
+          }
+        });
   }
 
   private CompletableFuture<Map<Integer, Long>> send(Ranges.Open call) {

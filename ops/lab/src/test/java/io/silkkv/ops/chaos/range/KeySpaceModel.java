@@ -316,12 +316,11 @@ final class KeySpaceModel {
 
   private static SequentialMap table(Map<Integer, Stored> rows) {
     SequentialMap table = SequentialMap.empty();
-    rows.forEach(
-        (slot, row) -> {
-          if (row != null) {
-            table.cells().put(slot, new SequentialMap.Cell(row.value, row.version, false));
-          }
-        });
+    rows.forEach((slot, row) -> {
+      if (row != null) {
+        table.cells().put(slot, new SequentialMap.Cell(row.value, row.version, false));
+      }
+    });
     return table;
   }
 }

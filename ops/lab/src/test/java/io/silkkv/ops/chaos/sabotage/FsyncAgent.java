@@ -34,10 +34,9 @@ public final class FsyncAgent {
         .with(AgentBuilder.RedefinitionStrategy.RETRANSFORMATION)
         .with(AgentBuilder.Listener.StreamWriting.toSystemError().withErrorsOnly())
         .type(named("sun.nio.ch." + argument))
-        .transform(
-            (builder, description, loader, module, domain) ->
-                builder.visit(
-                    Advice.to(Fails.class).on(named("force").and(takesArguments(boolean.class)))))
+        .transform((builder, description, loader, module, domain) ->
+            builder.visit(
+                Advice.to(Fails.class).on(named("force").and(takesArguments(boolean.class)))))
         .installOn(instrumentation);
   }
 

@@ -131,9 +131,8 @@ public final class SabotageAgent {
     new AgentBuilder.Default()
         .with(AgentBuilder.Listener.StreamWriting.toSystemError().withErrorsOnly())
         .type(named(type))
-        .transform(
-            (builder, description, loader, module, domain) ->
-                builder.visit(Advice.to(advice).on(method)))
+        .transform((builder, description, loader, module, domain) ->
+            builder.visit(Advice.to(advice).on(method)))
         .installOn(instrumentation);
   }
 

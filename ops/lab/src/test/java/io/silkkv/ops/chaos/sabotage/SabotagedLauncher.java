@@ -72,10 +72,9 @@ public final class SabotagedLauncher {
       }
       List<Path> agent =
           classes
-              .filter(
-                  file ->
-                      file.getFileName().toString().contains("Agent")
-                          || file.getFileName().toString().equals("Bug.class"))
+              .filter(file ->
+                  file.getFileName().toString().contains("Agent")
+                      || file.getFileName().toString().equals("Bug.class"))
               .toList();
       for (Path file : agent) {
         try (InputStream bytes = Files.newInputStream(file)) {

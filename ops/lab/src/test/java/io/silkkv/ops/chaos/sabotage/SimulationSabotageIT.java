@@ -143,9 +143,7 @@ class SimulationSabotageIT {
   @Test
   @Tag("soak")
   void ttlsHalved() throws Exception {
-    assertThat(
-            search(
-                ClusterSimulation.class, SabotageAgent.class, Bug.TTLS_HALVED.name(), "KILL"))
+    assertThat(search(ClusterSimulation.class, SabotageAgent.class, Bug.TTLS_HALVED.name(), "KILL"))
         .containsPattern("early expiry");
   }
 

@@ -65,23 +65,21 @@ public final class ClientTransactions {
     Map<String, String> values = new HashMap<>();
     return CompletableFuture.allOf(
             call.keys().stream()
-                .map(
-                    key ->
-                        transaction
-                            .getAsync(key)
-                            .thenAccept(
-                                found -> values.put(key, found.map(KvEntry::valueText).orElse(""))))
+                .map(key ->
+                    transaction
+                        .getAsync(key)
+                        .thenAccept(
+                            found -> values.put(key, found.map(KvEntry::valueText).orElse(""))))
                 .toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            read -> {
-              call.run(
-                  values::get,
-                  (key, value) -> {
-                    values.put(key, value);
-                    transaction.put(key, value);
-                  });
-              return true;
-            });
+        .thenApply(read -> {
+          call.run(
+              values::get,
+              (key, value) -> {
+                values.put(key, value);
+                transaction.put(key, value);
+              });
+          return true;
+        });
   }
 
   private CompletableFuture<Boolean> transfer(AsyncKvClient client) {
@@ -98,11 +96,10 @@ public final class ClientTransactions {
     boolean last = stopped;
     return client
         .snapshotGet(Bank.KEYS.toArray(String[]::new))
-        .thenAccept(
-            entries -> {
-              audit.fault(values(entries)).ifPresent(why -> world.found("a snapshot " + why));
-              audited |= last;
-            });
+        .thenAccept(entries -> {
+          audit.fault(values(entries)).ifPresent(why -> world.found("a snapshot " + why));
+          audited |= last;
+        });
   }
 
   private static Map<String, String> values(List<Optional<KvEntry>> entries) {
@@ -115,15 +112,14 @@ public final class ClientTransactions {
 
   private static CompletableFuture<Boolean> judged(
       CompletableFuture<Boolean> applied, Consumer<WriteOutcome> checker) {
-    return applied.whenComplete(
-        (answer, thrown) -> {
-          Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-          if (cause == null) {
-            checker.accept(answer ? WriteOutcome.COMMITTED : WriteOutcome.REFUSED);
-          } else {
-            boolean refused = cause instanceof KvException failure && !failure.maybeApplied();
-            checker.accept(refused ? WriteOutcome.REFUSED : WriteOutcome.UNKNOWN);
-          }
-        });
+    return applied.whenComplete((answer, thrown) -> {
+      Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+      if (cause == null) {
+        checker.accept(answer ? WriteOutcome.COMMITTED : WriteOutcome.REFUSED);
+      } else {
+        boolean refused = cause instanceof KvException failure && !failure.maybeApplied();
+        checker.accept(refused ? WriteOutcome.REFUSED : WriteOutcome.UNKNOWN);
+      }
+    });
   }
 }

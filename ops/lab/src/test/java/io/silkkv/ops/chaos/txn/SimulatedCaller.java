@@ -71,13 +71,8 @@ final class SimulatedCaller {
     }
     WriteRequest.Builder request = WriteRequest.newBuilder();
     found.forEach((key, entry) -> request.addConditions(unchanged(key, entry)));
-    written.forEach(
-        (key, value) ->
-            request
-                .addMutationsBuilder()
-                .getPutBuilder()
-                .setKey(bytes(key))
-                .setValue(bytes(value)));
+    written.forEach((key, value) ->
+        request.addMutationsBuilder().getPutBuilder().setKey(bytes(key)).setValue(bytes(value)));
     write(plain ? KvGrpc.getWriteMethod() : KvGrpc.getCommitMethod(), request, end);
   }
 
@@ -94,13 +89,8 @@ final class SimulatedCaller {
     WriteRequest.Builder request = WriteRequest.newBuilder();
     transfer
         .deltas()
-        .forEach(
-            (key, delta) ->
-                request
-                    .addMutationsBuilder()
-                    .getIncrementBuilder()
-                    .setKey(bytes(key))
-                    .setDelta(delta));
+        .forEach((key, delta) ->
+            request.addMutationsBuilder().getIncrementBuilder().setKey(bytes(key)).setDelta(delta));
     write(
         KvGrpc.getCommitMethod(),
         request,

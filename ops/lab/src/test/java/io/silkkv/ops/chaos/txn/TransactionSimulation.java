@@ -105,11 +105,10 @@ public final class TransactionSimulation implements Workload {
 
   private void backUp() {
     Bank.Audit audit = bank.audit();
-    backups.take(
-        values -> {
-          values.keySet().retainAll(Bank.KEYS);
-          audit.fault(values).ifPresent(why -> world.found("a backup " + why));
-        });
+    backups.take(values -> {
+      values.keySet().retainAll(Bank.KEYS);
+      audit.fault(values).ifPresent(why -> world.found("a backup " + why));
+    });
   }
 
   @Override

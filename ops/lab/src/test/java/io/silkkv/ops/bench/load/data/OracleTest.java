@@ -206,21 +206,19 @@ class OracleTest {
         // operations interleave at random.
         if (kind == 0) {
           Oracle.Read read = checked.beginRead(key);
-          steps.add(
-              () -> {
-                byte[] value = store.get(key);
-                steps.add(() -> read.answered(value));
-              });
+          steps.add(() -> {
+            byte[] value = store.get(key);
+            steps.add(() -> read.answered(value));
+          });
         } else {
           Oracle.Write write = checked.beginPut(key, i, bytes);
           boolean answers = random.nextInt(10) > 0;
-          steps.add(
-              () -> {
-                store.put(key, write.value());
-                if (answers) {
-                  steps.add(write::acknowledged);
-                }
-              });
+          steps.add(() -> {
+            store.put(key, write.value());
+            if (answers) {
+              steps.add(write::acknowledged);
+            }
+          });
         }
         while (steps.size() > random.nextInt(8)) {
           steps.remove(random.nextInt(steps.size())).run();

@@ -20,17 +20,14 @@ jobs:
   verify:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
+      - run: .ci/install-maven "$RUNNER_TEMP" >>"$GITHUB_PATH"
       - run: mvn -B -ntp verify
 
   system:

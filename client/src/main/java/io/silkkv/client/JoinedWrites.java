@@ -60,7 +60,7 @@ final class JoinedWrites {
   private boolean mayFollow(Mutation next) {
     return change(writes.get(0)).hasTouch()
         ? next.hasTouch()
-        : !next.hasTouch() || !change(writes.get(writes.size() - 1)).hasDelete();
+        : !next.hasTouch() || !change(writes.getLast()).hasDelete();
   }
 
   /**

@@ -54,10 +54,7 @@ public final class KvWatch implements AutoCloseable {
   @GuardedBy("this")
   private boolean listening;
 
-  /**
-   * What callers of {@link #poll} wait for; null when none does. Up to Java 23, a virtual thread
-   * that waits on a monitor blocks its carrier.
-   */
+  /** What callers of {@link #poll} wait for; null when none does. */
   @GuardedBy("this")
   private @Nullable CountDownLatch arrival;
 

@@ -395,7 +395,7 @@ final class MapLoader {
   private static ErrorDetail verdict(List<ErrorDetail> failures) {
     List<ErrorDetail> denials = failures.stream().filter(Denials::isFinal).toList();
     if (denials.isEmpty()) {
-      return failures.get(failures.size() - 1);
+      return failures.getLast();
     }
     return 2 * denials.size() >= failures.size()
         ? denials.get(0)

@@ -98,8 +98,6 @@ final class PageReader {
   private KvPage page(boolean more) {
     return new KvPage(
         entries,
-        more
-            ? Optional.of(options.tokenAfter(entries.get(entries.size() - 1).key()))
-            : Optional.empty());
+        more ? Optional.of(options.tokenAfter(entries.getLast().key())) : Optional.empty());
   }
 }

@@ -108,7 +108,7 @@ final class TransactionScan {
     ScanPageOperation.Range next = page.next();
     KeySpan covered = rest;
     if (asked.limit() != 0 && found.size() >= asked.limit()) {
-      covered = rest.through(ByteString.copyFrom(found.get(found.size() - 1).key()), reverse);
+      covered = rest.through(ByteString.copyFrom(found.getLast().key()), reverse);
     } else if (next != null) {
       KeySpan left = KeySpan.of(next.start(), next.end());
       covered = rest.upTo(reverse ? left.end() : left.start(), reverse);

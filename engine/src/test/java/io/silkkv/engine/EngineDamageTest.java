@@ -210,7 +210,7 @@ class EngineDamageTest {
         fixture.jobs.runAll();
       }
       List<Path> tables = tables();
-      disk.corrupt(tables.get(tables.size() - 1), 3, 0x40);
+      disk.corrupt(tables.getLast(), 3, 0x40);
       for (int second = 0; second < 1100; second++) {
         fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(1));
         fixture.resources.ticker().tick();

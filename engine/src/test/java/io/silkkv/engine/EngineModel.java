@@ -68,7 +68,7 @@ final class EngineModel {
   }
 
   LogPosition last() {
-    return log.isEmpty() ? LogPosition.NONE : log.get(log.size() - 1).position;
+    return log.isEmpty() ? LogPosition.NONE : log.getLast().position;
   }
 
   /** Entries after an index, oldest first: what a replica replays after a restart. */

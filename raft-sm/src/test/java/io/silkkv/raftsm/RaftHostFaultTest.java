@@ -76,7 +76,7 @@ class RaftHostFaultTest {
     try (Stream<Path> files = Files.list(log)) {
       List<Path> segments =
           files.filter(f -> f.getFileName().toString().startsWith("log_")).sorted().toList();
-      Path newest = segments.get(segments.size() - 1);
+      Path newest = segments.getLast();
       byte[] bytes = Files.readAllBytes(newest);
       int end = bytes.length;
       while (end > 0 && bytes[end - 1] == 0) {

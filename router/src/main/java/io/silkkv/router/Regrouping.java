@@ -176,7 +176,7 @@ public final class Regrouping {
     if (movable.isEmpty()) {
       return false;
     }
-    Long shardId = movable.get(movable.size() - 1);
+    Long shardId = movable.getLast();
     from.shardIds.remove(shardId);
     to.shardIds.add(shardId);
     planned.put(shardId, to.group.number());

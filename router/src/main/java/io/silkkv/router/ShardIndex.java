@@ -238,7 +238,7 @@ final class ShardIndex {
             "no shard holds the keys between " + left + " and " + right);
       }
     }
-    Shard last = byKey.get(byKey.size() - 1);
+    Shard last = byKey.getLast();
     if (last.end() != null) {
       throw new IllegalArgumentException("no shard holds the keys behind the last " + last);
     }

@@ -78,7 +78,7 @@ final class Pipeline {
         job.waitingSinceNanos = progressNanos;
       }
     }
-    queues.submit(jobs, () -> ended(jobs.get(jobs.size() - 1)));
+    queues.submit(jobs, () -> ended(jobs.getLast()));
   }
 
   private void ended(Job last) {

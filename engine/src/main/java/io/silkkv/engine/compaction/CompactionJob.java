@@ -256,7 +256,7 @@ final class CompactionJob {
     List<Slice> borders = new ArrayList<>();
     for (int i = 1; i < max; i++) {
       Slice border = outsideIngested(ends.get((int) (ends.size() * (long) i / max)));
-      if (borders.isEmpty() || borders.get(borders.size() - 1).compareTo(border) < 0) {
+      if (borders.isEmpty() || borders.getLast().compareTo(border) < 0) {
         borders.add(border);
       }
     }

@@ -396,7 +396,7 @@ final class Subcompaction {
     RangeDeletions own = ranges.within(rangesFrom, next);
     long covered = compaction.shape().bytesCovered(compaction.outputLevel(), own);
     outputs.add(full.finish(own, covered, job.createdSeconds()));
-    report(outputs.get(outputs.size() - 1).metadata().writtenBytes());
+    report(outputs.getLast().metadata().writtenBytes());
     reportedBytes = 0;
     rangesFrom = next;
     writer = null;

@@ -86,7 +86,7 @@ public final class RangeDeletions {
       at = first;
       // Only the rest of a fragment that the previous deletion has cut can reach this far.
       List<Fragment> overlapping = new ArrayList<>();
-      if (!next.isEmpty() && next.get(next.size() - 1).compareEndTo(newer.start()) > 0) {
+      if (!next.isEmpty() && next.getLast().compareEndTo(newer.start()) > 0) {
         overlapping.add(next.remove(next.size() - 1));
       }
       while (at < size() && newer.compareEndTo(fragments.get(at).start()) > 0) {
@@ -177,7 +177,7 @@ public final class RangeDeletions {
 
   /** First key after all that are deleted. Not empty. */
   public Slice end() {
-    return fragments.get(fragments.size() - 1).end();
+    return fragments.getLast().end();
   }
 
   /** The fragments as deletions, in key order, of each range the newest first. Made on demand. */

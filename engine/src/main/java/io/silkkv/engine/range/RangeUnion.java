@@ -52,7 +52,7 @@ public final class RangeUnion {
   }
 
   private static boolean endsBefore(List<RangeDeletions> run, Slice key) {
-    RangeDeletions last = run.get(run.size() - 1);
+    RangeDeletions last = run.getLast();
     return last.fragment(last.size() - 1).compareEndTo(key) <= 0;
   }
 
@@ -165,7 +165,7 @@ public final class RangeUnion {
 
   /** Neighbours that were deleted at the same time become one again. */
   private static void append(List<Fragment> fragments, Fragment next) {
-    Fragment last = fragments.isEmpty() ? null : fragments.get(fragments.size() - 1);
+    Fragment last = fragments.isEmpty() ? null : fragments.getLast();
     if (last != null && last.hasSequencesOf(next) && last.compareEndTo(next.start()) == 0) {
       fragments.set(fragments.size() - 1, last.over(last.start(), next.end()));
     } else {

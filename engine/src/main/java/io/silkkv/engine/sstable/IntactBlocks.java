@@ -58,8 +58,8 @@ public final class IntactBlocks {
   }
 
   private void addGap(Slice upTo) {
-    Slice after = blocks.isEmpty() ? null : blocks.get(blocks.size() - 1).lastKey();
-    if (!gaps.isEmpty() && Objects.equals(gaps.get(gaps.size() - 1).after(), after)) {
+    Slice after = blocks.isEmpty() ? null : blocks.getLast().lastKey();
+    if (!gaps.isEmpty() && Objects.equals(gaps.getLast().after(), after)) {
       gaps.remove(gaps.size() - 1);
     }
     gaps.add(new Gap(after, upTo));

@@ -65,7 +65,7 @@ final class TopIndex {
         throw entries.corruptEntry("partitions do not adjoin: " + next);
       }
       if (!partitions.isEmpty()
-          && !partitions.get(partitions.size() - 1).endsBefore(next.lastKey, next.lastSequence)) {
+          && !partitions.getLast().endsBefore(next.lastKey, next.lastSequence)) {
         throw entries.corruptEntry("partitions are out of order: " + next);
       }
       indexAt = next.index().end();

@@ -236,7 +236,7 @@ public final class VersionSet implements AutoCloseable {
         return null;
       }
       path = directory.resolve(FileNames.manifest(newFileNumber()));
-      Step last = steps.get(steps.size() - 1);
+      Step last = steps.getLast();
       return roll(path, VersionEdit.snapshot(nextFileNumber.get(), last.flushed, last.levels));
     } catch (IOException e) {
       EngineException cause = new EngineIoException("write manifest " + path, e);

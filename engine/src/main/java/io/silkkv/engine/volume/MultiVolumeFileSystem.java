@@ -111,7 +111,7 @@ public final class MultiVolumeFileSystem extends ForwardingFileSystem {
 
   private @Nullable PooledTable openedAs(Path file) {
     List<PooledTable> tables = opened.get(file);
-    return tables == null ? null : tables.get(tables.size() - 1);
+    return tables == null ? null : tables.getLast();
   }
 
   /** Whether any table may be lost. */

@@ -226,7 +226,7 @@ final class BlockCacheTest {
       held.add(pinned(1, i, Kind.DATA, BLOCK));
     }
     assertThat(held).hasSizeGreaterThan(50);
-    Block last = held.get(held.size() - 1);
+    Block last = held.getLast();
     check(last, 1, held.size() - 1);
     assertThat(holds(1, held.size() - 1)).isFalse();
 

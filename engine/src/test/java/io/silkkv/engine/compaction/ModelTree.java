@@ -237,7 +237,7 @@ final class ModelTree {
         sequence,
         sequence,
         key(cells.get(0).key),
-        key(cells.get(cells.size() - 1).key),
+        key(cells.getLast().key),
         0,
         cells.stream().mapToLong(Cell::putBytes).sum(),
         TableMetadata.Ranges.NONE,

@@ -123,7 +123,7 @@ final class SSTableCorruptionTest {
     byte[] bytes = Tables.bytes(OPTIONS, entries);
     bytes[3] ^= 1;
     SSTableReader table = Tables.open(bytes);
-    Entry last = entries.get(entries.size() - 1);
+    Entry last = entries.getLast();
 
     assertThat(table.get(last.key(), Tables.NEWEST, IoClass.CLIENT_READ)).isNotNull();
     assertThat(
@@ -141,7 +141,7 @@ final class SSTableCorruptionTest {
       assertThat(position.valid()).isFalse();
       position.seekToLast();
 
-      assertThat(Entry.at(position)).isEqualTo(entries.get(entries.size() - 1));
+      assertThat(Entry.at(position)).isEqualTo(entries.getLast());
     }
   }
 

@@ -62,7 +62,7 @@ final class SSTableRandomTest {
 
     assertThat(properties).isEqualTo(written);
     assertThat(properties.smallest()).isEqualTo(model.get(0).key());
-    assertThat(properties.largest()).isEqualTo(model.get(model.size() - 1).key());
+    assertThat(properties.largest()).isEqualTo(model.getLast().key());
     assertThat(properties.entries()).isEqualTo(model.size());
     assertThat(properties.deletions())
         .isEqualTo(model.stream().filter(e -> e.kind() == ValueKind.DELETE).count());

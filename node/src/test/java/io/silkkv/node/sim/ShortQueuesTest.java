@@ -24,6 +24,6 @@ class ShortQueuesTest extends TransactionFixture {
   void itsOwnPartsDoNotOverloadTheNode() {
     applied(write(KEYS.stream().map(key -> put(key, "v")).toArray(Mutation.Builder[]::new)));
 
-    assertThat(snapshot(KEYS.get(0), KEYS.get(KEYS.size() - 1))).containsOnly("v");
+    assertThat(snapshot(KEYS.get(0), KEYS.getLast())).containsOnly("v");
   }
 }

@@ -31,7 +31,7 @@ class FlagUnitsTest {
   void aFlagCountsInItsOwnUnit(String command, String flag, String text, double value) {
     List<CommandLine> chain =
         commands.parseArgs((command + " " + flag + " " + text).split(" ")).asCommandLineList();
-    Number parsed = chain.get(chain.size() - 1).getCommandSpec().findOption(flag).getValue();
+    Number parsed = chain.getLast().getCommandSpec().findOption(flag).getValue();
 
     assertThat(parsed.doubleValue()).isEqualTo(value);
   }

@@ -134,7 +134,7 @@ public final class SortedRecords implements Closeable {
     if (scratch == null) {
       scratch = ScratchDirectory.in(directory);
     }
-    long number = runs.isEmpty() ? 0 : runs.get(runs.size() - 1).number + 1;
+    long number = runs.isEmpty() ? 0 : runs.getLast().number + 1;
     Run run = new Run(scratch.directory(), tier, number);
     runs.add(run);
     run.write(records);

@@ -27,7 +27,7 @@ class StoredArchiveIT {
     unpack(version);
     Path plain = dir.resolve("plain");
     List<PointName> points = ArchiveTest.pointsOf(BackupCatalog.at(plain));
-    PointName last = points.get(points.size() - 1);
+    PointName last = points.getLast();
     assertWhole(plain, "--at=" + last.taken());
     run("backup export", plain).ends(0, "\"later\"");
     run("backup export", plain, "--backup=" + last.base()).ends(0, "exported 5 keys");

@@ -565,7 +565,7 @@ class GatewayIT {
                 .login(Login.REQUIRED)
                 .start();
         Wire late = connect(gateway)) {
-      String last = tokens.get(tokens.size() - 1);
+      String last = tokens.getLast();
       for (String token : tokens.subList(0, tokens.size() - 1)) {
         Wire wire = connect(gateway);
         wires.add(wire);

@@ -110,7 +110,7 @@ class BackupReaderTest {
     Backup backup =
         backup(List.of(vote("t", 2, 0b01)), List.of(vote("t", 2, 0b10, put("n", "new"))));
     List<Backup.File> files = backup.shards().get(0).files();
-    Files.delete(dir.resolve("backups/files").resolve(files.get(files.size() - 1).sha256()));
+    Files.delete(dir.resolve("backups/files").resolve(files.getLast().sha256()));
 
     assertThatThrownBy(() -> read(backup, "m", ""))
         .isInstanceOf(OpsException.class)

@@ -90,18 +90,22 @@ final class UpdateResolver {
   }
 
   private @Nullable Fault resolve(Update update) {
-    if (update instanceof Update.Increment increment) {
-      return increment(increment);
-    } else if (update instanceof Update.Touch touch) {
-      return touch(touch);
-    } else if (update instanceof Update.PutFor put) {
-      own.add(new WriteBatch.Put(put.key(), put.value(), expiresAt(put)));
-    } else if (update instanceof Update.Replace put) {
-      own.add(new WriteBatch.Put(put.key(), put.value(), own.expiresAt(put.key())));
-    } else if (update instanceof Update.Plain plain) {
-      own.add(plain.mutation());
-    } else if (own.hasExpired((Update.Expire) update)) {
-      own.add(new WriteBatch.Delete(update.key(), true));
+    switch (update) {
+      case Update.Increment increment -> {
+        return increment(increment);
+      }
+      case Update.Touch touch -> {
+        return touch(touch);
+      }
+      case Update.PutFor put -> own.add(new WriteBatch.Put(put.key(), put.value(), expiresAt(put)));
+      case Update.Replace put ->
+          own.add(new WriteBatch.Put(put.key(), put.value(), own.expiresAt(put.key())));
+      case Update.Plain plain -> own.add(plain.mutation());
+      case Update.Expire expire -> {
+        if (own.hasExpired(expire)) {
+          own.add(new WriteBatch.Delete(update.key(), true));
+        }
+      }
     }
     return null;
   }

@@ -20,20 +20,22 @@ final class ChangeCodec {
   private ChangeCodec() {}
 
   static void encode(ShardSetChange change, ByteWriter out) {
-    if (change instanceof ShardSetChange.Found found) {
-      out.u8(1).varint(found.shardIds().size());
-      found.shardIds().forEach(out::varint);
-    } else if (change instanceof ShardSetChange.SplitShard divide) {
-      encode(divide.split(), out.u8(2).varint(divide.shardId()));
-    } else if (change instanceof ShardSetChange.Merge merge) {
-      out.u8(3).varint(merge.left()).varint(merge.right()).varint(merge.newShardId());
-      out.bytes(merge.start()).bytes(merge.at()).bytes(merge.end());
-    } else if (change instanceof ShardSetChange.Release release) {
-      out.u8(4).varint(release.shardId()).varint(release.handoverId());
-    } else if (change instanceof ShardSetChange.Adopt adopt) {
-      out.u8(5).varint(adopt.shardId()).varint(adopt.term()).varint(adopt.index());
-    } else {
-      out.u8(6).varint(((ShardSetChange.Drop) change).shardId());
+    switch (change) {
+      case ShardSetChange.Found found -> {
+        out.u8(1).varint(found.shardIds().size());
+        found.shardIds().forEach(out::varint);
+      }
+      case ShardSetChange.SplitShard divide ->
+          encode(divide.split(), out.u8(2).varint(divide.shardId()));
+      case ShardSetChange.Merge merge -> {
+        out.u8(3).varint(merge.left()).varint(merge.right()).varint(merge.newShardId());
+        out.bytes(merge.start()).bytes(merge.at()).bytes(merge.end());
+      }
+      case ShardSetChange.Release release ->
+          out.u8(4).varint(release.shardId()).varint(release.handoverId());
+      case ShardSetChange.Adopt adopt ->
+          out.u8(5).varint(adopt.shardId()).varint(adopt.term()).varint(adopt.index());
+      case ShardSetChange.Drop drop -> out.u8(6).varint(drop.shardId());
     }
   }
 

@@ -43,22 +43,15 @@ public final class ResultCodec {
 
   public static byte[] encode(CommandResult result) {
     ByteWriter out = new ByteWriter(0);
-    if (result instanceof Prepared prepared) {
-      writeCounters(prepared.counters(), out.u8(5));
-    } else if (result instanceof Refused refused) {
-      out.u8(6).varint(refused.floor());
-    } else if (result instanceof Repeated repeated) {
-      writeOutcome(repeated.outcome(), out.u8(7));
-    } else if (result instanceof Ended ended) {
-      writeEnded(ended, out);
-    } else if (result instanceof Locked) {
-      out.u8(9);
-    } else if (result instanceof Moved) {
-      out.u8(10);
-    } else if (result instanceof SessionExpired) {
-      out.u8(11);
-    } else {
-      writeOutcome(result, out);
+    switch (result) {
+      case Prepared prepared -> writeCounters(prepared.counters(), out.u8(5));
+      case Refused refused -> out.u8(6).varint(refused.floor());
+      case Repeated repeated -> writeOutcome(repeated.outcome(), out.u8(7));
+      case Ended ended -> writeEnded(ended, out);
+      case Locked _ -> out.u8(9);
+      case Moved _ -> out.u8(10);
+      case SessionExpired _ -> out.u8(11);
+      default -> writeOutcome(result, out);
     }
     return out.finish();
   }
@@ -111,21 +104,18 @@ public final class ResultCodec {
   }
 
   public static void writeOutcome(CommandResult result, ByteWriter out) {
-    if (result instanceof Applied applied) {
-      out.u8(1).varint(applied.version());
-    } else if (result instanceof ConditionFailed failed) {
-      out.u8(2).varint(failed.index()).varint(failed.foundVersion());
-    } else if (result instanceof Counted counted) {
-      writeValues(counted.values(), out.u8(3).varint(counted.version()));
-    } else if (result instanceof Written written) {
-      writeValues(written.counters(), out.u8(12).varint(written.version()));
-      written.versions().encode(out);
-    } else if (result instanceof Unsettled unsettled) {
-      writeValues(unsettled.counters(), StepCodec.write(unsettled.attempt(), out.u8(13)));
-    } else if (result instanceof Rejected rejected) {
-      out.u8(4).varint(rejected.index()).u8(rejected.fault().code());
-    } else {
-      throw new IllegalStateException("not a result to remember: " + result);
+    switch (result) {
+      case Applied applied -> out.u8(1).varint(applied.version());
+      case ConditionFailed failed -> out.u8(2).varint(failed.index()).varint(failed.foundVersion());
+      case Counted counted -> writeValues(counted.values(), out.u8(3).varint(counted.version()));
+      case Written written -> {
+        writeValues(written.counters(), out.u8(12).varint(written.version()));
+        written.versions().encode(out);
+      }
+      case Unsettled unsettled ->
+          writeValues(unsettled.counters(), StepCodec.write(unsettled.attempt(), out.u8(13)));
+      case Rejected rejected -> out.u8(4).varint(rejected.index()).u8(rejected.fault().code());
+      default -> throw new IllegalStateException("not a result to remember: " + result);
     }
   }
 

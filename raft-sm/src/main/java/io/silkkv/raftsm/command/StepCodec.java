@@ -48,32 +48,37 @@ public final class StepCodec {
 
   public static byte[] encode(TransactionStep step) {
     ByteWriter out = new ByteWriter(USUAL_BYTES);
-    if (step instanceof Prepare prepare) {
-      writePrepare(prepare, out);
-    } else if (step instanceof Inquire inquire) {
-      // Below 64, a varint is one byte.
-      write(inquire.attempt(), out.u8(step.needsOneKeySpace() ? 10 : 2));
-      out.varint(inquire.part()).bytes(step.key());
-    } else if (step instanceof Settle settle) {
-      out.u8(12).varint(settle.calls().size());
-      for (Settle.Call call : settle.calls()) {
-        call.versions().encode(write(call.attempt(), out).bytes(call.home()));
+    switch (step) {
+      case Prepare prepare -> writePrepare(prepare, out);
+      case Inquire inquire -> {
+        // Below 64, a varint is one byte.
+        write(inquire.attempt(), out.u8(step.needsOneKeySpace() ? 10 : 2));
+        out.varint(inquire.part()).bytes(step.key());
       }
-    } else if (step instanceof Commit commit) {
-      write(commit.attempt(), out.u8(commit.awaited() ? 11 : 3));
-      out.bytes(step.key()).varint(commit.counters().size());
-      commit.counters().forEach(out::u64);
-    } else if (step instanceof Abort abort) {
-      CommandResult outcome = abort.outcome();
-      write(abort.attempt(), out.u8(outcome == null ? 4 : 5)).bytes(step.key());
-      if (outcome != null) {
-        ResultCodec.writeOutcome(outcome, out);
+      case Settle settle -> {
+        out.u8(12).varint(settle.calls().size());
+        for (Settle.Call call : settle.calls()) {
+          call.versions().encode(write(call.attempt(), out).bytes(call.home()));
+        }
       }
-    } else {
-      List<TransactionAttempt> attempts = ((Forget) step).attempts();
-      out.u8(6).varint(attempts.size());
-      attempts.forEach(attempt -> write(attempt, out));
-      out.bytes(step.key());
+      case Commit commit -> {
+        write(commit.attempt(), out.u8(commit.awaited() ? 11 : 3));
+        out.bytes(step.key()).varint(commit.counters().size());
+        commit.counters().forEach(out::u64);
+      }
+      case Abort abort -> {
+        CommandResult outcome = abort.outcome();
+        write(abort.attempt(), out.u8(outcome == null ? 4 : 5)).bytes(step.key());
+        if (outcome != null) {
+          ResultCodec.writeOutcome(outcome, out);
+        }
+      }
+      case Forget forget -> {
+        List<TransactionAttempt> attempts = forget.attempts();
+        out.u8(6).varint(attempts.size());
+        attempts.forEach(attempt -> write(attempt, out));
+        out.bytes(step.key());
+      }
     }
     return out.finish();
   }

@@ -45,20 +45,17 @@ final class UpdateCodec {
   static void encode(List<Update> updates, ByteWriter out) {
     out.varint(updates.size());
     for (Update update : updates) {
-      if (update instanceof Update.Plain plain) {
-        encode(plain.mutation(), out);
-      } else if (update instanceof Update.PutFor put) {
-        out.u8(4).bytes(put.key()).bytes(put.value()).varint(put.ttlMillis());
-      } else if (update instanceof Update.Replace put) {
-        out.u8(8).bytes(put.key()).bytes(put.value());
-      } else if (update instanceof Update.Touch touch) {
-        out.u8(5).bytes(touch.key()).varint(touch.ttlMillis());
-      } else if (update instanceof Update.Increment add) {
-        out.u8(6).bytes(add.key()).u64(add.delta()).varint(add.ttlMillis());
-      } else if (update instanceof Update.Expire expire && expire.expiresAt() != 0) {
-        out.u8(9).bytes(expire.key()).varint(expire.expiresAt()).varint(expire.sequence());
-      } else {
-        out.u8(7).bytes(((Update.Expire) update).key());
+      switch (update) {
+        case Update.Plain plain -> encode(plain.mutation(), out);
+        case Update.PutFor put ->
+            out.u8(4).bytes(put.key()).bytes(put.value()).varint(put.ttlMillis());
+        case Update.Replace put -> out.u8(8).bytes(put.key()).bytes(put.value());
+        case Update.Touch touch -> out.u8(5).bytes(touch.key()).varint(touch.ttlMillis());
+        case Update.Increment add ->
+            out.u8(6).bytes(add.key()).u64(add.delta()).varint(add.ttlMillis());
+        case Update.Expire expire when expire.expiresAt() != 0 ->
+            out.u8(9).bytes(expire.key()).varint(expire.expiresAt()).varint(expire.sequence());
+        case Update.Expire expire -> out.u8(7).bytes(expire.key());
       }
     }
   }

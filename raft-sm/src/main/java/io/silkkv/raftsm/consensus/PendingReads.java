@@ -202,7 +202,7 @@ final class PendingReads {
       if (!affirmed && quickest.contains(peerId)) {
         quickest = List.of();
       } else if (!confirmed.isEmpty() && quickest.isEmpty()) {
-        quickest = accepting(confirmed.get(confirmed.size() - 1));
+        quickest = accepting(confirmed.getLast());
       }
       heartbeat = dueHeartbeat(follower);
     }

@@ -180,32 +180,32 @@ final class EntryApplier {
 
   private void change(LogEntry.Change entry, Position at) throws IOException {
     ShardSetChange change = entry.change();
-    if (change instanceof ShardSetChange.Found found) {
-      found(found.shardIds(), at);
-    } else if (change instanceof ShardSetChange.SplitShard divide) {
-      divide(entry, listed(divide.shardId()), divide.split(), at);
-    } else if (change instanceof ShardSetChange.Merge merge) {
-      merge(merge, at);
-    } else if (change instanceof ShardSetChange.Release release) {
-      ShardSetEntry listed = listed(release.shardId());
-      skip(
-          new ShardSetEntry(
-              listed.shardId(),
-              listed.offset(),
-              listed.since(),
-              listed.last(),
-              release.handoverId()),
-          at);
-    } else if (change instanceof ShardSetChange.Adopt adopt) {
-      Position released = new Position(adopt.term(), adopt.index());
-      skip(
-          new ShardSetEntry(
-              adopt.shardId(), released.plus(new Position(0, 1)), released.index(), released, 0),
-          at);
-      // Not at the release: calls wait from there to here, and the logs need the disk.
-      stores.get(adopt.shardId()).flushes().flushSoon();
-    } else {
-      drop(listed(((ShardSetChange.Drop) change).shardId()), at);
+    switch (change) {
+      case ShardSetChange.Found found -> found(found.shardIds(), at);
+      case ShardSetChange.SplitShard divide ->
+          divide(entry, listed(divide.shardId()), divide.split(), at);
+      case ShardSetChange.Merge merge -> merge(merge, at);
+      case ShardSetChange.Release release -> {
+        ShardSetEntry listed = listed(release.shardId());
+        skip(
+            new ShardSetEntry(
+                listed.shardId(),
+                listed.offset(),
+                listed.since(),
+                listed.last(),
+                release.handoverId()),
+            at);
+      }
+      case ShardSetChange.Adopt adopt -> {
+        Position released = new Position(adopt.term(), adopt.index());
+        skip(
+            new ShardSetEntry(
+                adopt.shardId(), released.plus(new Position(0, 1)), released.index(), released, 0),
+            at);
+        // Not at the release: calls wait from there to here, and the logs need the disk.
+        stores.get(adopt.shardId()).flushes().flushSoon();
+      }
+      case ShardSetChange.Drop drop -> drop(listed(drop.shardId()), at);
     }
   }
 

@@ -100,21 +100,22 @@ public final class ShardSet {
         || founded() == (change instanceof ShardSetChange.Found)) {
       return false;
     }
-    if (change instanceof ShardSetChange.SplitShard divide) {
-      return served(divide.shardId()) != null && entry(divide.split().newShardId()) == null;
-    } else if (change instanceof ShardSetChange.Merge merge) {
-      return served(merge.left()) != null
-          && served(merge.right()) != null
-          && entry(merge.newShardId()) == null;
-    } else if (change instanceof ShardSetChange.Release release) {
-      return served(release.shardId()) != null;
-    } else if (change instanceof ShardSetChange.Adopt adopt) {
-      ShardSetEntry old = entry(adopt.shardId());
-      return old == null || (old.released() && old.last().index() < adopt.index());
-    } else if (change instanceof ShardSetChange.Drop drop) {
-      return entry(drop.shardId()) != null && served(drop.shardId()) == null;
-    }
-    return true;
+    return switch (change) {
+      case ShardSetChange.Found _ -> true;
+      case ShardSetChange.SplitShard divide ->
+          served(divide.shardId()) != null && entry(divide.split().newShardId()) == null;
+      case ShardSetChange.Merge merge ->
+          served(merge.left()) != null
+              && served(merge.right()) != null
+              && entry(merge.newShardId()) == null;
+      case ShardSetChange.Release release -> served(release.shardId()) != null;
+      case ShardSetChange.Adopt adopt -> {
+        ShardSetEntry old = entry(adopt.shardId());
+        yield old == null || (old.released() && old.last().index() < adopt.index());
+      }
+      case ShardSetChange.Drop drop ->
+          entry(drop.shardId()) != null && served(drop.shardId()) == null;
+    };
   }
 
   void put(ShardSetEntry listed) {

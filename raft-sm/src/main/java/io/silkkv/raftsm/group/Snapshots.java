@@ -170,7 +170,7 @@ public final class Snapshots {
   }
 
   synchronized Candidate newest() {
-    return candidates.isEmpty() ? durable : candidates.get(candidates.size() - 1);
+    return candidates.isEmpty() ? durable : candidates.getLast();
   }
 
   /** No snapshot reaches this log index before the flush has ended, however it ends. */

@@ -50,7 +50,7 @@ class ShardClockTest {
       waiting.add(new Made(replicas[one].stamp(), realMillis));
       while (!waiting.isEmpty() && random.nextInt(3) > 0) {
         Made made = waiting.remove(random.nextInt(waiting.size()));
-        ShardClock next = log.get(log.size() - 1).after(made.stamp());
+        ShardClock next = log.getLast().after(made.stamp());
         if (next != null) {
           log.add(next);
           largestLag = Math.max(largestLag, made.at() - next.millis());

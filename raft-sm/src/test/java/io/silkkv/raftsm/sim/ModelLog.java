@@ -49,7 +49,7 @@ public final class ModelLog {
 
   /** The newest, committed or not. */
   Voters voters() {
-    return configurations.get(configurations.size() - 1);
+    return configurations.getLast();
   }
 
   List<Voters> configurations() {

@@ -117,7 +117,7 @@ class LargeSimulationTest {
         bytes.getMax() >> 30);
     report(
         "planning: median %d ms, slowest %d ms",
-        nanos.get(nanos.size() / 2) / 1_000_000, nanos.get(nanos.size() - 1) / 1_000_000);
+        nanos.get(nanos.size() / 2) / 1_000_000, nanos.getLast() / 1_000_000);
     report(
         "map: %d bytes; changes of a round: mean %.0f bytes, largest %d",
         cluster.map.toProto().getSerializedSize(),

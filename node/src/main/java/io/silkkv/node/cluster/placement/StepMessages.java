@@ -10,26 +10,24 @@ final class StepMessages {
   static PlacementStep of(Step step) {
     PlacementStep.Builder message =
         PlacementStep.newBuilder().setAction(step.action()).setReason(step.reason());
-    if (step instanceof Step.Split split) {
-      message.setKind("split").setShardId(split.shardId());
-    } else if (step instanceof Step.Merge merge) {
-      message.setKind("merge").setShardId(merge.left());
-    } else if (step instanceof Step.MoveShard move) {
-      replicas(message, move.from(), move.to(), move.bytes()).setShardId(move.shardId());
-    } else if (step instanceof Step.MoveGroup move) {
-      replicas(message, move.from(), move.to(), move.bytes()).setGroup(move.group());
-    } else if (step instanceof Step.Withdraw withdraw) {
-      message.setKind("withdraw").setGroup(withdraw.group()).setFromNodeId(withdraw.node());
-    } else if (step instanceof Step.HandOver handOver) {
-      message.setKind("handover").setShardId(handOver.shardId()).setGroup(handOver.toGroup());
-    } else if (step instanceof Step.TransferLeadership lead) {
-      message
-          .setKind("lead")
-          .setGroup(lead.group())
-          .setFromNodeId(lead.from())
-          .setToNodeId(lead.to());
-    } else {
-      message.setKind("zone").setToNodeId(((Step.Zone) step).node());
+    switch (step) {
+      case Step.Split split -> message.setKind("split").setShardId(split.shardId());
+      case Step.Merge merge -> message.setKind("merge").setShardId(merge.left());
+      case Step.MoveShard move ->
+          replicas(message, move.from(), move.to(), move.bytes()).setShardId(move.shardId());
+      case Step.MoveGroup move ->
+          replicas(message, move.from(), move.to(), move.bytes()).setGroup(move.group());
+      case Step.Withdraw withdraw ->
+          message.setKind("withdraw").setGroup(withdraw.group()).setFromNodeId(withdraw.node());
+      case Step.HandOver handOver ->
+          message.setKind("handover").setShardId(handOver.shardId()).setGroup(handOver.toGroup());
+      case Step.TransferLeadership lead ->
+          message
+              .setKind("lead")
+              .setGroup(lead.group())
+              .setFromNodeId(lead.from())
+              .setToNodeId(lead.to());
+      case Step.Zone zone -> message.setKind("zone").setToNodeId(zone.node());
     }
     return message.build();
   }

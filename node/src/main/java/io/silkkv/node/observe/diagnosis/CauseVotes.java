@@ -71,7 +71,7 @@ record CauseVotes(List<Symptoms> symptoms, List<Vote> votes) {
       if (at == 0 || !together.test(runs.get(at - 1), runs.get(at))) {
         joined.add(new ArrayList<>());
       }
-      joined.get(joined.size() - 1).addAll(runs.get(at));
+      joined.getLast().addAll(runs.get(at));
     }
     return joined;
   }

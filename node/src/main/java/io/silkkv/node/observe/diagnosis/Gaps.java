@@ -67,7 +67,7 @@ final class Gaps {
     for (Duration reach : REACHES) {
       List<Interval> earlier = reader.read(millis - reach.toMillis(), millis);
       if (!earlier.isEmpty()) {
-        previous = earlier.get(earlier.size() - 1);
+        previous = earlier.getLast();
         coveredMillis = previous.getEndMillis();
         return;
       }

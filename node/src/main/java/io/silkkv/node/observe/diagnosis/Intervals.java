@@ -108,7 +108,7 @@ public final class Intervals {
 
   /** One interval for several of one node, which are in order and at least one. */
   public static Interval merge(List<Interval> parts) {
-    Interval last = parts.get(parts.size() - 1);
+    Interval last = parts.getLast();
     if (parts.size() == 1) {
       return last;
     }
@@ -190,7 +190,7 @@ public final class Intervals {
     for (List<Interval> node : nodes) {
       Multimaps.asMap(byPoint(node, origin, stepMillis, points))
           .forEach((point, parts) -> byPoint.put(point, merge(parts)));
-      Interval newest = node.isEmpty() ? Interval.getDefaultInstance() : node.get(node.size() - 1);
+      Interval newest = node.isEmpty() ? Interval.getDefaultInstance() : node.getLast();
       if (endMillis - newest.getEndMillis() <= Gaps.SLACK_MILLIS && !newest.getStopped()) {
         known = Math.min(known, 1 + Math.floorDiv(newest.getEndMillis() - origin, stepMillis));
       }

@@ -210,7 +210,7 @@ public final class FlightRecorder {
     if (intervals.isEmpty()) {
       return Map.of();
     }
-    long end = intervals.get(intervals.size() - 1).getEndMillis();
+    long end = intervals.getLast().getEndMillis();
     return Intervals.curves(List.of(intervals), end, Intervals.PERIOD.toMillis(), KEPT);
   }
 }

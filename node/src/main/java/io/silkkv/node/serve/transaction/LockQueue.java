@@ -190,7 +190,7 @@ public final class LockQueue {
       }
       Latch next = place.takesLocks() ? place.ahead() : null;
       if (!locks.isEmpty()) {
-        Held last = locks.get(locks.size() - 1);
+        Held last = locks.getLast();
         met = List.of(last);
         next = next == null ? last.released() : next;
       }

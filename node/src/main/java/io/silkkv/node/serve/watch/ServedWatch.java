@@ -202,11 +202,7 @@ final class ServedWatch {
     }
     halves.forEach(half -> parts.remove(half.start()));
     WatchPart whole =
-        add(
-            halves.get(0).start(),
-            halves.get(halves.size() - 1).end(),
-            merge.getShardId(),
-            merge.getSequence());
+        add(halves.get(0).start(), halves.getLast().end(), merge.getShardId(), merge.getSequence());
     client.send(update().addPositions(whole.tell(merge.getSequence())).build());
   }
 

@@ -100,7 +100,7 @@ class FlightRecorderTest {
 
     assertThat(diskBytes()).isLessThanOrEqualTo(SIZE);
     assertThat(now - kept.get(0).getInterval().getEndMillis()).isBetween(DAY, DAY + DAY / 12);
-    RecordedInterval last = kept.get(kept.size() - 1);
+    RecordedInterval last = kept.getLast();
     assertThat(last.getEventsList()).hasSize(1);
     assertThat(last.getSlowCallsList())
         .extracting(SlowCallLine::getTotalMicros)

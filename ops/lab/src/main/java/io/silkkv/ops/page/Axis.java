@@ -62,7 +62,7 @@ public record Axis(String title, boolean logarithmic, List<Double> ticks, List<S
   double share(double value) {
     DoubleUnaryOperator scale = logarithmic ? Math::log : DoubleUnaryOperator.identity();
     double from = scale.applyAsDouble(ticks.get(0));
-    double span = scale.applyAsDouble(ticks.get(ticks.size() - 1)) - from;
+    double span = scale.applyAsDouble(ticks.getLast()) - from;
     double share = (scale.applyAsDouble(value) - from) / (span == 0 ? 1 : span);
     return !Double.isFinite(share) ? Double.NaN : hasNames() ? 1 - share : share;
   }

@@ -37,7 +37,7 @@ final class BackupIds {
   static String next(List<String> existing, Instant taken, UUID chance) {
     Instant time = Collections.min(List.of(taken, LATEST));
     if (!existing.isEmpty()) {
-      String last = existing.get(existing.size() - 1);
+      String last = existing.getLast();
       Instant before = TIME.parse(last.substring(0, last.length() - RANDOM_DIGITS), Instant::from);
       time = Collections.max(List.of(time, before.plusMillis(1)));
     }

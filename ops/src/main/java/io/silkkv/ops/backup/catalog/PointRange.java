@@ -83,7 +83,7 @@ record PointRange(String incarnationId, List<PointName> points, @Nullable PointN
   }
 
   PointName last() {
-    return points.get(points.size() - 1);
+    return points.getLast();
   }
 
   Instant from() {

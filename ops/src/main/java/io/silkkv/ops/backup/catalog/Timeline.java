@@ -117,7 +117,7 @@ public final class Timeline {
             .filter(cluster -> !piecesOf(cluster).isEmpty())
             .map(this::latest)
             .filter(latest -> newest.stream().noneMatch(backup -> replaces(backup, latest)));
-    BackupCatalog.Summary backup = newest.get(newest.size() - 1);
+    BackupCatalog.Summary backup = newest.getLast();
     Instant taken = point.map(PointName::taken).orElse(backup.taken());
     String lastSeen =
         point

@@ -88,7 +88,7 @@ record TrailingSegments(BackupCatalog catalog) {
         ? 0
         : catalog
             .archive()
-            .tryGet(tail.get(tail.size() - 1).path(), ChangeSegment.parser(), problem -> {})
+            .tryGet(tail.getLast().path(), ChangeSegment.parser(), problem -> {})
             .map(segment -> highest(segment.getToToken()))
             .orElse(0L);
   }

@@ -111,7 +111,7 @@ final class ArchiveSimulation {
   }
 
   private ModelCluster cluster() {
-    return clusters.get(clusters.size() - 1);
+    return clusters.getLast();
   }
 
   private void beginWithoutPoints() throws InterruptedException {

@@ -220,7 +220,7 @@ final class ModelCluster implements FollowedCluster {
     try (BackupWriter writer = catalog.begin(note -> {})) {
       Instant taken = clock().latest();
       ByteString number = recordCut();
-      Cut cut = cuts.get(cuts.size() - 1);
+      Cut cut = cuts.getLast();
       List<Integer> sequences = logs.stream().map(List::size).toList();
       List<Backup.Shard> shards = new ArrayList<>();
       for (int shard = 0; shard < 2; shard++) {

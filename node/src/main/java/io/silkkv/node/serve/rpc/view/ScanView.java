@@ -110,7 +110,7 @@ final class ScanView extends View {
       passed.add(pin);
     }
     if (!passed.isEmpty()) {
-      narrow(moment().beyond(passed.get(passed.size() - 1), scan.getReverse()));
+      narrow(moment().beyond(passed.getLast(), scan.getReverse()));
       node.release(passed);
     }
     return moment();

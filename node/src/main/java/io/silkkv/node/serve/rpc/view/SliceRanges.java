@@ -109,7 +109,7 @@ public final class SliceRanges {
         int behind = Math.min(all.size(), first + touched.size() + margin);
         touched = all.subList(Math.max(0, first - margin), behind);
       }
-      whole.add(of(touched.get(0).start(), touched.get(touched.size() - 1).end()));
+      whole.add(of(touched.get(0).start(), touched.getLast().end()));
     }
     return whole;
   }

@@ -19,34 +19,35 @@ public final class WriteReplies {
 
   public static void answer(
       PendingCall call, CommandResult outcome, long shardId, ShardLocator locator) {
-    if (outcome instanceof CommandResult.Applied applied) {
-      reply(call, consecutive(call.write(), applied.version(), locator));
-    } else if (outcome instanceof CommandResult.Counted counted) {
-      reply(
-          call,
-          consecutive(call.write(), counted.version(), locator).addAllCounters(counted.values()));
-    } else if (outcome instanceof CommandResult.Written written) {
-      reply(call, placed(call.write(), written).addAllCounters(written.counters()));
-    } else if (outcome instanceof CommandResult.Unsettled) {
-      locator.awaitVersions(call, KvErrors.versionsPending());
-    } else if (outcome instanceof CommandResult.Rejected rejected) {
-      call.fail(UpdateErrors.rejection(call.write(), rejected));
-    } else if (outcome instanceof CommandResult.ConditionFailed failed) {
-      reply(
-          call,
-          WriteResponse.newBuilder()
-              .setFailedCondition(failed.index())
-              .setFoundVersion(failed.foundVersion()));
-    } else {
-      call.fail(
-          KvErrors.detail(
-              Reason.SESSION_EXPIRED,
-              Applied.MAYBE,
-              "shard "
-                  + shardId
-                  + " has forgotten the outcome of sequence "
-                  + call.write().getSession().getSequence()
-                  + " of this client"));
+    switch (outcome) {
+      case CommandResult.Applied applied ->
+          reply(call, consecutive(call.write(), applied.version(), locator));
+      case CommandResult.Counted counted ->
+          reply(
+              call,
+              consecutive(call.write(), counted.version(), locator)
+                  .addAllCounters(counted.values()));
+      case CommandResult.Written written ->
+          reply(call, placed(call.write(), written).addAllCounters(written.counters()));
+      case CommandResult.Unsettled _ -> locator.awaitVersions(call, KvErrors.versionsPending());
+      case CommandResult.Rejected rejected ->
+          call.fail(UpdateErrors.rejection(call.write(), rejected));
+      case CommandResult.ConditionFailed failed ->
+          reply(
+              call,
+              WriteResponse.newBuilder()
+                  .setFailedCondition(failed.index())
+                  .setFoundVersion(failed.foundVersion()));
+      default ->
+          call.fail(
+              KvErrors.detail(
+                  Reason.SESSION_EXPIRED,
+                  Applied.MAYBE,
+                  "shard "
+                      + shardId
+                      + " has forgotten the outcome of sequence "
+                      + call.write().getSession().getSequence()
+                      + " of this client"));
     }
   }
 

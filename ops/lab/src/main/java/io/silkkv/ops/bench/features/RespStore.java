@@ -139,7 +139,7 @@ record RespStore(RespConnection connection) implements Store.Reference {
         throw new IOException(refusal.message());
       }
     }
-    return replies.get(replies.size() - 1);
+    return replies.getLast();
   }
 
   /** A list, a map and an entry stand for their parts. */

@@ -115,7 +115,7 @@ final class OverloadCurve {
   }
 
   private Plot plot(String file) {
-    double highest = steps.get(steps.size() - 1).offered();
+    double highest = steps.getLast().offered();
     List<Plot.Trace> goodput = against(step -> step.settled().getAverage());
     List<Plot.Trace> gets = against(step -> step.gets().millis(Metric.P99_US).value());
     List<Plot.Trace> time =

@@ -134,7 +134,7 @@ public enum Metric {
       case WORST_P99_US, SPACE_HIGHEST -> Statistic.worst(rounds);
       // The median round may be one without a compaction.
       case DEVICE_AMP, SPACE_MEAN, BACKGROUND_BYTES_PER_S -> Statistic.mean(rounds);
-      case COMPACTION_CYCLES, BACKLOG_GROWTH_PERCENT -> Statistic.of(rounds.get(rounds.size() - 1));
+      case COMPACTION_CYCLES, BACKLOG_GROWTH_PERCENT -> Statistic.of(rounds.getLast());
       default -> addsUp() ? Statistic.sum(rounds) : Statistic.median(rounds);
     };
   }

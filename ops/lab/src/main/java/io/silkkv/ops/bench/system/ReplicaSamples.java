@@ -72,6 +72,6 @@ public record ReplicaSamples(List<Map<String, Replica>> samples) {
   }
 
   private static Replica last(List<Replica> own) {
-    return own.get(own.size() - 1);
+    return own.getLast();
   }
 }

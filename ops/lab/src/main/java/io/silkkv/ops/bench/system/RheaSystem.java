@@ -105,7 +105,7 @@ public final class RheaSystem implements ClusterSystem {
 
   @Override
   public Map<String, String> facts() {
-    return Map.of("version", "jraft-rheakv-core 1.3.14");
+    return Map.of("version", "jraft-rheakv-core 1.3.15.bugfix");
   }
 
   private Path directory(int index) {

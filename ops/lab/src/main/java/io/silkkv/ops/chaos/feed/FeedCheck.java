@@ -67,7 +67,7 @@ public final class FeedCheck implements AutoCloseable {
     }
     for (Watcher watcher : watchers) {
       Random random = random();
-      boolean forgetful = watcher == watchers.get(watchers.size() - 1);
+      boolean forgetful = watcher == watchers.getLast();
       repeat(
           () -> {
             if (forgetful && random.nextInt(3) == 0) {

@@ -130,7 +130,7 @@ final class Generation {
     }
     int index = random.nextInt(removable.size());
     Element taken = removable.get(index);
-    removable.set(index, removable.get(removable.size() - 1));
+    removable.set(index, removable.getLast());
     removable.remove(removable.size() - 1);
     return taken;
   }

@@ -24,7 +24,7 @@ record Call(
   record Run(long began, List<Sight> sights) {}
 
   List<Sight> sights() {
-    return runs.isEmpty() ? List.of() : runs.get(runs.size() - 1).sights();
+    return runs.isEmpty() ? List.of() : runs.getLast().sights();
   }
 
   /** Whether it belongs into the serial order, or may. */

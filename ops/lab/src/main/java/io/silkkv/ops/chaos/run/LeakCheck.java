@@ -88,7 +88,7 @@ final class LeakCheck {
     double end = samples.stream().mapToDouble(ResourceSample::second).max().orElse(0);
     lives(samples)
         .forEach((life, own) -> {
-          ResourceSample last = own.get(own.size() - 1);
+          ResourceSample last = own.getLast();
           double born =
               own.stream()
                   .filter(s -> s.replicas() > 0)
@@ -160,9 +160,7 @@ final class LeakCheck {
   }
 
   private static double length(List<ResourceSample> samples) {
-    return samples.isEmpty()
-        ? 0
-        : samples.get(samples.size() - 1).second() - samples.get(0).second();
+    return samples.isEmpty() ? 0 : samples.getLast().second() - samples.get(0).second();
   }
 
   private static OptionalDouble hourly(

@@ -31,7 +31,7 @@ class PeerRetriesTest {
 
   private CompletableFuture<String> send() {
     attempts.add(new CompletableFuture<>());
-    return attempts.get(attempts.size() - 1);
+    return attempts.getLast();
   }
 
   private void advanceTo(long millis) {

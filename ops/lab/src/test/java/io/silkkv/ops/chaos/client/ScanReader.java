@@ -34,7 +34,7 @@ public final class ScanReader implements Flow.Subscriber<KvEntry> {
   @Override
   public void onNext(KvEntry entry) {
     if (!entries.isEmpty()) {
-      KvEntry last = entries.get(entries.size() - 1);
+      KvEntry last = entries.getLast();
       int order = Arrays.compareUnsigned(last.key(), entry.key());
       if (reversed ? order <= 0 : order >= 0) {
         world.found("a scan returns " + entry.keyText() + " after " + last.keyText());

@@ -164,7 +164,7 @@ final class ActiveCalls implements WriteOrder.Calls {
     if (parent != null && parentCompletion != null) {
       finish(parent, parentCompletion);
     } else if (parent != null) {
-      var unused = startParts(parent.furtherParts());
+      var _ = startParts(parent.furtherParts());
     }
   }
 

@@ -271,7 +271,7 @@ public final class AsyncKvClient {
       total.complete(position.passed());
       return;
     }
-    var unused =
+    var _ =
         submit(() -> position.nextPage().counting())
             .whenComplete((page, failure) -> {
               if (failure == null) {

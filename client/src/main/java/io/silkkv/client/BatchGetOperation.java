@@ -186,8 +186,7 @@ final class BatchGetOperation extends Operation<List<Optional<KvEntry>>> {
       // The bytes of the keys are already counted by this call.
       BatchGetOperation part = new BatchGetOperation(partKeys, deadlineNanos(), 0, this);
       part.reading(readMode());
-      var unused =
-          part.future().whenComplete((entries, failure) -> absorb(positions, entries, failure));
+      var _ = part.future().whenComplete((entries, failure) -> absorb(positions, entries, failure));
       parts.add(part);
     }
     return parts;

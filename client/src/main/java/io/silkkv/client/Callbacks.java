@@ -107,7 +107,7 @@ final class Callbacks implements Executor {
   void awaitQueued(long nanos) throws InterruptedException {
     var reached = new CountDownLatch(1);
     execute(reached::countDown);
-    boolean unused = reached.await(nanos, TimeUnit.NANOSECONDS);
+    boolean _ = reached.await(nanos, TimeUnit.NANOSECONDS);
   }
 
   private void add(Runnable task, boolean first) {
@@ -137,7 +137,7 @@ final class Callbacks implements Executor {
         thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
       }
       // An interrupt that was meant for one task must not fail the next.
-      boolean unused = Thread.interrupted();
+      boolean _ = Thread.interrupted();
     }
     wakeIfOwed();
   }

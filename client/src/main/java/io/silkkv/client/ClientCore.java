@@ -133,7 +133,7 @@ final class ClientCore {
     } else if (waits) {
       submitWhenAdmitted(operation, nested);
     } else {
-      var unused = submit(operation);
+      var _ = submit(operation);
     }
     CallFuture<T> future = new CallFuture<>(operation.future());
     if (operation.future().isDone()) {
@@ -141,7 +141,7 @@ final class ClientCore {
           operation, operation.future().handle((value, failure) -> failure).join(), call, future);
       return future;
     }
-    var unused =
+    var _ =
         operation
             .future()
             .whenComplete((value, failure) -> {

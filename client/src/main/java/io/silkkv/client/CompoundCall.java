@@ -52,7 +52,7 @@ abstract class CompoundCall<T> {
       return outcome.get();
     } catch (InterruptedException interrupt) {
       outcome.cancel(false);
-      var unused = outcome.thenAccept(this::unclaimed);
+      var _ = outcome.thenAccept(this::unclaimed);
       Thread.currentThread().interrupt();
       throw new KvException.Interrupted(false, interrupt);
     } catch (ExecutionException failed) {
@@ -72,7 +72,7 @@ abstract class CompoundCall<T> {
   final CompletableFuture<T> start() {
     CallListener.Call call = core.options().hooks().listener().started(name);
     CallFuture<T> future = new CallFuture<>(outcome);
-    var unused =
+    var _ =
         outcome.whenCompleteAsync(
             (value, failure) -> {
               try {

@@ -78,7 +78,7 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
   @Override
   public final void close() {
     try {
-      var unused = new Release().await();
+      var _ = new Release().await();
     } catch (KvException failure) {
       // The key expires.
     }
@@ -91,7 +91,7 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
 
     @Override
     void begin() {
-      var unused =
+      var _ =
           releaseInternally()
               .whenComplete((deleted, failure) -> {
                 if (failure == null) {
@@ -123,7 +123,7 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
   }
 
   final void lose(String why) {
-    var unused = end(() -> lost.complete(why));
+    var _ = end(() -> lost.complete(why));
   }
 
   private boolean end(Runnable notice) {

@@ -187,7 +187,7 @@ final class IoThread implements ActiveCalls.Owner {
             .filter(operation -> operation.parent() == null)
             .map(Operation::future)
             .toArray(CompletableFuture<?>[]::new);
-    var unused =
+    var _ =
         CompletableFuture.allOf(closes).whenCompleteAsync((done, failure) -> disconnect(), loop());
   }
 

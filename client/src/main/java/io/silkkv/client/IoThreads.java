@@ -166,7 +166,7 @@ final class IoThreads {
   }
 
   private void connect(IoThread worker) {
-    var unused = worker.loadMap().thenRun(() -> connected.addIfAbsent(worker));
+    var _ = worker.loadMap().thenRun(() -> connected.addIfAbsent(worker));
   }
 
   /** Only for the main thread: a worker must have got all its writes before it closes. */

@@ -79,7 +79,7 @@ final class JoinedWrites {
     }
     var batch = new WriteOperation<WriteResponse>(request.build(), response -> response, deadline);
     batch.ofTheClient();
-    var unused =
+    var _ =
         batch.future().whenComplete((response, failure) -> end(calls, refused, response, failure));
     return batch;
   }

@@ -346,7 +346,7 @@ public final class KvClient implements AutoCloseable {
     ScanPosition position = new ScanPosition(core, options, readMode, deadlineNanos);
     try {
       while (!position.isAtEnd()) {
-        var unused = position.pass(core.call(position.nextPage().counting()));
+        var _ = position.pass(core.call(position.nextPage().counting()));
       }
       return position.passed();
     } finally {

@@ -106,7 +106,7 @@ public final class KvClientBuilder {
    */
   public KvClientBuilder sharedClusterId(AtomicReference<String> id) {
     ClusterPin shared = new ClusterPin(id);
-    var unused = shared.identity();
+    var _ = shared.identity();
     cluster = () -> shared;
     return this;
   }

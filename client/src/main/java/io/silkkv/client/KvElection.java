@@ -42,7 +42,7 @@ public final class KvElection {
   public CompletableFuture<Void> observe(Consumer<Optional<String>> listener) {
     KvWatch watch = client.watch(WatchOptions.key(options.keyBytes()).withScan());
     CompletableFuture<Void> end = watch.listen(new Observer(listener));
-    var unused = end.whenComplete((done, failure) -> watch.close());
+    var _ = end.whenComplete((done, failure) -> watch.close());
     return end;
   }
 

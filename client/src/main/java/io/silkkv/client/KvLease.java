@@ -89,7 +89,7 @@ public final class KvLease implements AutoCloseable {
 
   private synchronized EphemeralKey keep(EphemeralKey key) {
     if (closed) {
-      var unused = key.releaseInternally();
+      var _ = key.releaseInternally();
     }
     checkOpen();
     renewals.add(key);

@@ -198,7 +198,7 @@ public final class KvView implements Reads {
       done.complete(walk);
       return;
     }
-    var unused =
+    var _ =
         run.callAsync(rest.start(), walk.page(rest))
             .thenAccept(page -> {
               walk.pass(page);

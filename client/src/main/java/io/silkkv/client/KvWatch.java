@@ -118,7 +118,7 @@ public final class KvWatch implements AutoCloseable {
   private long await(CountDownLatch awaited, long nanos) {
     long before = source.nanoTime();
     try {
-      boolean unused = awaited.await(nanos, TimeUnit.NANOSECONDS);
+      boolean _ = awaited.await(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupt) {
       Thread.currentThread().interrupt();
       throw new KvException.Interrupted(false, interrupt);

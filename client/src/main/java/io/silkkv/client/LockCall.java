@@ -68,7 +68,7 @@ final class LockCall<T> extends CompoundCall<T> {
   void unclaimed(T value) {
     KvLock lock = taken;
     if (lock != null) {
-      var unused = lock.releaseInternally();
+      var _ = lock.releaseInternally();
     }
   }
 
@@ -80,7 +80,7 @@ final class LockCall<T> extends CompoundCall<T> {
     byte[] value = options.value(core.freshId());
     long sent = core.now();
     KvBatch batch = KvBatch.create().ifAbsent(key).put(key, value, options.ttl());
-    var unused =
+    var _ =
         core.submit(renewals.urgent(Requests.write(batch, sent + deadlineNanos)))
             .whenComplete((result, failure) -> {
               if (failure != null) {
@@ -100,7 +100,7 @@ final class LockCall<T> extends CompoundCall<T> {
 
   /** Reads the key once, because a key that holds data would look like a busy lock for ever. */
   private void endWithoutLock(long readDeadlineNanos) {
-    var unused =
+    var _ =
         core.submit(Requests.get(key, readDeadlineNanos))
             .whenComplete((found, failure) -> {
               if (failure == null && found.isPresent() && found.get().timeLeft().isEmpty()) {
@@ -117,7 +117,7 @@ final class LockCall<T> extends CompoundCall<T> {
 
   /** A key that nobody holds would block all waiters, this one too, for its whole TTL. */
   private void deleteOrphan(byte[] value) {
-    var unused = renewals.deleteLock(key, value, () -> !outcome.isDone());
+    var _ = renewals.deleteLock(key, value, () -> !outcome.isDone());
   }
 
   private void handOut(KvLock lock) {
@@ -131,7 +131,7 @@ final class LockCall<T> extends CompoundCall<T> {
     taken = lock;
     renewals.add(lock);
     if (!outcome.complete(shape.apply(Optional.of(lock)))) {
-      var unused = lock.releaseInternally();
+      var _ = lock.releaseInternally();
     }
   }
 
@@ -140,7 +140,7 @@ final class LockCall<T> extends CompoundCall<T> {
       return;
     }
     pause = new CompletableFuture<>();
-    var unused =
+    var _ =
         core.submit(Requests.get(key, core.deadlineAfter(deadlineNanos)))
             .whenComplete((found, failure) -> {
               if (failure != null) {
@@ -185,7 +185,7 @@ final class LockCall<T> extends CompoundCall<T> {
       watchOnce();
       CompletableFuture<Void> current = pause;
       core.timers().backOff(retry(), left, () -> current.complete(null));
-      var unused = current.thenRun(this::poll);
+      var _ = current.thenRun(this::poll);
     } else if (trouble == null) {
       outcome.complete(shape.apply(Optional.empty()));
     } else {
@@ -199,12 +199,12 @@ final class LockCall<T> extends CompoundCall<T> {
     }
     watching = true;
     WatchDriver run = core.watchRun(WatchOptions.key(key), deadlineNanos);
-    var unused = run.start().thenAccept(this::listen);
+    var _ = run.start().thenAccept(this::listen);
     var unusedEnd = outcome.whenComplete((value, failure) -> run.cancel());
   }
 
   private void listen(KvWatch watch) {
-    var unused =
+    var _ =
         watch.listen(event -> {
           if (event.changes().stream().anyMatch(change -> !(change instanceof KvChange.Put))) {
             core.timers().after(0, () -> pause.complete(null));

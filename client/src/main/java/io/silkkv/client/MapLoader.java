@@ -302,7 +302,7 @@ final class MapLoader {
     replaced = null;
     if (!first) {
       for (String endpoint : routes.unknownEndpoints()) {
-        var unused = identify(endpoint).thenAccept(answer -> routes.identified(endpoint, answer));
+        var _ = identify(endpoint).thenAccept(answer -> routes.identified(endpoint, answer));
       }
     }
   }
@@ -343,7 +343,7 @@ final class MapLoader {
                 return null;
               }));
     }
-    var unused =
+    var _ =
         CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
             .thenRun(() -> {
               if (foreign.isEmpty()) {

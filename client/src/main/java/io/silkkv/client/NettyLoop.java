@@ -100,7 +100,7 @@ final class NettyLoop implements ClientLoop {
 
   @Override
   public void schedule(Runnable task, long delayNanos) {
-    var unused = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    var _ = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
   }
 
   @Override
@@ -164,7 +164,7 @@ final class NettyLoop implements ClientLoop {
         channels.stream().allMatch(ManagedChannel::isTerminated) && lookUpsUnderWay.get() == 0;
     if (ended || polls == 0) {
       lookUps.shutdown();
-      var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     } else {
       schedule(() -> endWithChannels(polls - 1), TERMINATION_POLL_NANOS);
     }

@@ -36,14 +36,14 @@ final class OwnedSpans<V> {
 
   /** Reports an owner once for each of its spans that contains the key. */
   void ownersOf(ByteString key, Consumer<V> found) {
-    boolean unused =
+    boolean _ =
         tree.anyOverlapping(
             key, start -> KeyOrder.compare(start, key) <= 0, owner -> report(found, owner));
   }
 
   /** Reports an owner once for each of its spans that overlaps a span. */
   void ownersOf(KeySpan span, Consumer<V> found) {
-    boolean unused =
+    boolean _ =
         tree.anyOverlapping(
             span.start(),
             start -> KeyOrder.compare(start, span.end()) < 0,

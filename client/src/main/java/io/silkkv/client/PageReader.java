@@ -60,7 +60,7 @@ final class PageReader {
         new Flow.Subscriber<>() {
           @Override
           public void onSubscribe(Flow.Subscription subscription) {
-            var unused = page.whenComplete((done, failure) -> subscription.cancel());
+            var _ = page.whenComplete((done, failure) -> subscription.cancel());
             subscription.request(size + 1L);
           }
 

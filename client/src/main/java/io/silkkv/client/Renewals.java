@@ -182,10 +182,10 @@ final class Renewals {
       byte[] key, byte[] value, BooleanSupplier useful, int earlier) {
     Runnable again =
         () -> {
-          var unused = deleteWhile(key, value, useful, earlier + 1);
+          var _ = deleteWhile(key, value, useful, earlier + 1);
         };
     CompletableFuture<Boolean> deleted = delete(key, value);
-    var unused =
+    var _ =
         deleted.whenComplete((done, failure) -> {
           if (failure instanceof KvException known
               && known.isTransient()
@@ -255,7 +255,7 @@ final class Renewals {
     members.forEach(key -> key.renewal = over);
     underWay.addAll(members);
     long sent = core.now();
-    var unused =
+    var _ =
         core.submitAhead(urgent(Requests.write(batch, reply -> reply, sent + trustedNanos)))
             .whenComplete((result, failure) -> {
               members.forEach(underWay::remove);

@@ -53,7 +53,7 @@ final class ScanLease {
     synchronized (this) {
       number = ++pages;
     }
-    var unused = page.future().thenAccept(arrived -> hold(number, arrived));
+    var _ = page.future().thenAccept(arrived -> hold(number, arrived));
   }
 
   /** The reader has taken an entry. */
@@ -110,7 +110,7 @@ final class ScanLease {
               0,
               kept.view,
               core.deadlineAfter(kept.leaseNanos));
-      var unused = core.submitOwn(renewal).whenComplete((renewed, failure) -> schedule());
+      var _ = core.submitOwn(renewal).whenComplete((renewed, failure) -> schedule());
     }
   }
 

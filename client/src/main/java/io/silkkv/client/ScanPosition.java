@@ -88,7 +88,7 @@ final class ScanPosition {
       release(kept);
     } else if (options.isSnapshot()) {
       // Its reply says what the node keeps.
-      var unused =
+      var _ =
           ahead
               .future()
               .whenComplete((last, failure) -> release(last == null ? kept : last.view()));
@@ -100,7 +100,7 @@ final class ScanPosition {
   /** Without waiting; when it does not get there, the lease ends the view. */
   private void release(@Nullable PinnedView kept) {
     if (kept != null) {
-      var unused =
+      var _ =
           core.submit(
               new ReleaseViewOperation(kept, options.start(), core.deadlineAfter(deadlineNanos)));
     }

@@ -101,7 +101,7 @@ final class ScanSubscription implements Flow.Subscription {
     } else if (fetched == null && !position.isAtEnd()) {
       fetching = position.nextPage();
       fetched = core.callAsync(fetching);
-      var unused = fetched.whenComplete((value, failure) -> wake());
+      var _ = fetched.whenComplete((value, failure) -> wake());
     } else if (page.hasNext()) {
       if (demand.get() == 0) {
         return false;

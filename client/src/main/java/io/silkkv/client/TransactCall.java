@@ -151,7 +151,7 @@ abstract sealed class TransactCall<T> extends CompoundCall<T> {
 
     /** Completes the outcome, or has the function run again. */
     private void settle(CompletableFuture<Ending<T>> finished) {
-      var unused =
+      var _ =
           finished
               .thenCompose(ending -> holds(ending).thenAccept(held -> goOn(ending, held)))
               .whenComplete((done, failure) -> {

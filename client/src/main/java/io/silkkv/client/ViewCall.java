@@ -38,7 +38,7 @@ abstract sealed class ViewCall<T> extends CompoundCall<T> {
           false,
           expiry);
     }
-    var unused = retry();
+    var _ = retry();
     run = run.again();
     return true;
   }
@@ -92,7 +92,7 @@ abstract sealed class ViewCall<T> extends CompoundCall<T> {
     @Override
     void begin() {
       // Also when the application gives up.
-      var unused = outcome.whenComplete((result, failure) -> run.release());
+      var _ = outcome.whenComplete((result, failure) -> run.release());
       runOnce();
     }
 
@@ -101,7 +101,7 @@ abstract sealed class ViewCall<T> extends CompoundCall<T> {
         run.release();
         return;
       }
-      var unused =
+      var _ =
           CompletableFuture.completedFuture(new KvView(run))
               .thenCompose(function)
               .whenComplete((result, thrown) -> {

@@ -104,7 +104,7 @@ final class ViewRun {
       OpenViewOperation call = new OpenViewOperation(key, previous, deadline());
       opening = new Opening(call, core.callAsync(call, waits));
       previous = null;
-      var unused = call.future().thenAccept(this::renewLater);
+      var _ = call.future().thenAccept(this::renewLater);
     }
     return opening;
   }
@@ -119,7 +119,7 @@ final class ViewRun {
     if (!ended && !core.isClosed()) {
       ByteString any = ByteString.copyFrom(new byte[1]);
       var nothing = new ScanPageOperation.Range(any, any);
-      var unused =
+      var _ =
           core.submitOwn(
                   new ScanPageOperation(
                       ScanOptions.all(), nothing, 0, opened.getView(), deadline()))
@@ -144,7 +144,7 @@ final class ViewRun {
   synchronized void release() {
     ended = true;
     if (opening != null) {
-      var unused = opening.call().future().thenAccept(opened -> release(opened.getView()));
+      var _ = opening.call().future().thenAccept(opened -> release(opened.getView()));
     } else if (previous != null) {
       release(previous);
     }
@@ -153,6 +153,6 @@ final class ViewRun {
   }
 
   private void release(PinnedView view) {
-    var unused = core.submitOwn(new ReleaseViewOperation(view, ByteString.EMPTY, deadline()));
+    var _ = core.submitOwn(new ReleaseViewOperation(view, ByteString.EMPTY, deadline()));
   }
 }

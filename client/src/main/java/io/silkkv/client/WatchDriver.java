@@ -179,7 +179,7 @@ final class WatchDriver implements KvWatch.Source {
     ByteString end =
         cursor.getPrefix() ? KeyOrder.endOfPrefix(cursor.getKey()) : KeyOrder.next(cursor.getKey());
     var rest = new ScanPageOperation.Range(cursor.getScanFrom(), end);
-    var unused =
+    var _ =
         core.submit(
                 new ScanPageOperation(
                     ScanOptions.all(), rest, 0, null, core.deadlineAfter(deadlineNanos)))

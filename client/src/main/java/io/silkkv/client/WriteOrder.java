@@ -157,7 +157,7 @@ final class WriteOrder {
     Place place = new Place(++lastNumber, write);
     places.put(write, place);
     for (ByteString key : place.keys.keys()) {
-      KeyQueue queue = byKey.computeIfAbsent(key, unused -> new KeyQueue());
+      KeyQueue queue = byKey.computeIfAbsent(key, _ -> new KeyQueue());
       queue.places.addLast(place);
       queue.changers += place.keys.changes(key) ? 1 : 0;
     }
@@ -322,7 +322,7 @@ final class WriteOrder {
 
   private void fence(Place place, FenceOperation fence) {
     place.fencing = true;
-    var unused =
+    var _ =
         fence
             .future()
             .whenComplete((done, failure) -> {

@@ -383,7 +383,7 @@ final class FakeCluster implements AutoCloseable {
     Session session = write.getSession();
     String id = session.getClientId().toStringUtf8() + "#" + session.getSequence();
     WriteResponse outcome =
-        write.hasSession() ? outcomes.computeIfAbsent(id, unused -> apply(write)) : apply(write);
+        write.hasSession() ? outcomes.computeIfAbsent(id, _ -> apply(write)) : apply(write);
     return StreamReply.newBuilder().setWrite(outcome);
   }
 

@@ -70,7 +70,7 @@ class KvClientCallbackTest {
           client
               .async()
               .get("a")
-              .thenApply(unused ->
+              .thenApply(_ ->
                   client
                       .async()
                       .get("b")

@@ -98,7 +98,7 @@ class KvClientClusterTest {
     try (KvClient holder = cluster.client().build();
         KvClient waiter = cluster.client().deadline(Duration.ofMillis(300)).build()) {
       holder.withDeadline(Duration.ofMinutes(1)).put("job", "held", Duration.ofHours(1));
-      var unused = waiter.withDeadline(Duration.ofMinutes(1)).get("job");
+      var _ = waiter.withDeadline(Duration.ofMinutes(1)).get("job");
       var lock = waiter.async().lock(LockOptions.key("job"));
 
       replace("n1", "n2");

@@ -169,7 +169,7 @@ class KvClientOrderTest {
         expected.add(present);
       } else {
         present = random.nextBoolean();
-        var unused = present ? client.async().put("a", "v") : client.async().delete("a");
+        var _ = present ? client.async().put("a", "v") : client.async().delete("a");
       }
     }
     gate.countDown();

@@ -83,7 +83,7 @@ class KvTransactionModelTest {
       List<Step> steps = steps(random);
       Model first = new Model(stored);
       for (Step step : steps) {
-        var unused = step.expected().apply(first);
+        var _ = step.expected().apply(first);
       }
       List<String> unread =
           first.overwritten.stream().filter(each -> !first.read.contains(each)).sorted().toList();
@@ -107,7 +107,7 @@ class KvTransactionModelTest {
     cluster.pageEntries(3);
     for (int round = 0; round < ROUNDS; round++) {
       List<Step> steps = steps(random);
-      var unused =
+      var _ =
           transact(
               steps,
               random.nextInt(steps.size()),

@@ -29,7 +29,7 @@ final class ThinLink implements AutoCloseable {
 
   ThinLink(String target) throws IOException {
     port = HostPort.parse(target).port();
-    var unused = threads.submit(this::accept);
+    var _ = threads.submit(this::accept);
   }
 
   /** For the connections to come. */

@@ -105,11 +105,10 @@ class WriteOrderTest implements WriteOrder.Calls {
         int bits = ((1 << count) - 1) << from;
         if (item == 0 || random.nextInt(3) == 0) {
           changed |= bits;
-          var unused =
-              count == 1 ? batch.put(key, key) : batch.deleteRange(span.start(), span.end());
+          var _ = count == 1 ? batch.put(key, key) : batch.deleteRange(span.start(), span.end());
         } else {
           tested |= bits;
-          var unused = count == 1 ? batch.ifAbsent(key) : batch.ifNoneNewer(span, 1);
+          var _ = count == 1 ? batch.ifAbsent(key) : batch.ifNoneNewer(span, 1);
         }
       }
     }

@@ -239,7 +239,7 @@ class EngineBlobsTest {
   }
 
   private void flush() {
-    var unused = fixture.rotate("");
+    var _ = fixture.rotate("");
     while (pools.stream().anyMatch(fixture.jobs::runOne)) {
       mostDiskBytes = Math.max(mostDiskBytes, diskBytes());
     }

@@ -171,7 +171,7 @@ final class EngineFixture implements AutoCloseable {
       }
       try (TableBuilder builder = new TableBuilder(files, file)) {
         table.forEach(builder::add);
-        var unused = builder.finish();
+        var _ = builder.finish();
       }
     } catch (IOException e) {
       throw new EngineIoException("stage " + file, e);

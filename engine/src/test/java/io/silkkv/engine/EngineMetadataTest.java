@@ -48,7 +48,7 @@ class EngineMetadataTest {
           fixture.rotate("");
         }
         JobPool pool = random.nextBoolean() ? JobPool.FLUSH : pools.get(round % pools.size());
-        boolean unused = fixture.jobs.runOne(pool);
+        boolean _ = fixture.jobs.runOne(pool);
         check(fixture.engine, fixture.engine.applied().sequence() - random.nextInt(10));
       }
     }

@@ -151,7 +151,7 @@ class EnginePreloadTest {
   void theChildOfASplitReadsNoIndexThatItsParentHas() {
     fill();
     Path child = Path.of("/data/shards/3");
-    var unused = fixture.engine.checkpoint(child);
+    var _ = fixture.engine.checkpoint(child);
 
     try (StorageEngine second = LsmEngine.open(child, OPTIONS, fixture.resources, fixture.told)) {
       fixture.jobs.runAll();

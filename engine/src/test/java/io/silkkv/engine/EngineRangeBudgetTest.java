@@ -207,7 +207,7 @@ class EngineRangeBudgetTest {
     parent.deleteUntil(BUDGET / 5, 40);
     parent.flush();
     for (int i = 0; i < 5; i++) {
-      var unused = parent.engine.checkpoint(nextDirectory());
+      var _ = parent.engine.checkpoint(nextDirectory());
       new Shard().keys.addAll(parent.keys);
     }
     assertThat(parent.engine.acceptsRangeDeletes()).isFalse();
@@ -358,7 +358,7 @@ class EngineRangeBudgetTest {
     }
 
     void rotate() {
-      var unused = engine.rotate(new byte[0]);
+      var _ = engine.rotate(new byte[0]);
     }
 
     void flush() {

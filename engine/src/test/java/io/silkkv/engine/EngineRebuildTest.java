@@ -120,7 +120,7 @@ class EngineRebuildTest {
 
   private static CheckpointCopy checkpoint(EngineFixture fixture) throws IOException {
     fixture.engine.rotate(new byte[] {7}).join();
-    LogPosition unused = fixture.engine.checkpoint(CHECKPOINT);
+    LogPosition _ = fixture.engine.checkpoint(CHECKPOINT);
     return new CheckpointCopy(fixture.resources.files(), CHECKPOINT, name -> {});
   }
 

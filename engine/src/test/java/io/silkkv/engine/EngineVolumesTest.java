@@ -114,7 +114,7 @@ class EngineVolumesTest {
       Path built = Path.of("/built");
       try (TableBuilder builder = new TableBuilder(disk, built)) {
         builder.add(Slice.utf8("k"), Slice.utf8("v"));
-        var unused = builder.finish();
+        var _ = builder.finish();
       }
       Path staged = TestVolumes.ROOT.resolve("staged.sst");
       try (ReadableFile from = disk.open(built);

@@ -56,7 +56,7 @@ class ImageReaderTest {
       try (pin) {
         churn(random);
         flush();
-        var unused = engine.checkpoint(image);
+        var _ = engine.checkpoint(image);
       }
       Slice at = EngineModel.randomKey(random, KEYS);
       assertThat(scan(image, sequence, Slice.EMPTY, at))

@@ -143,7 +143,7 @@ class ManyEnginesTest {
   private void rotateAsWanted() {
     for (StorageEngine engine : engines) {
       if (engine.wantsRotation()) {
-        var unused = engine.rotate(new byte[0]);
+        var _ = engine.rotate(new byte[0]);
       }
     }
   }

@@ -136,13 +136,13 @@ final class VirtualShards implements AutoCloseable {
     }
 
     private void rotate() {
-      var unused = engine.rotate(new byte[0]);
+      var _ = engine.rotate(new byte[0]);
     }
 
     /** A new shard with links to the files of this one, as a split makes it. */
     Shard linked() {
       flush();
-      var unused = engine.checkpoint(nextDirectory());
+      var _ = engine.checkpoint(nextDirectory());
       Shard other = add();
       other.model.putAll(model);
       return other;

@@ -55,7 +55,7 @@ public final class GuestAdmin {
         tls,
         "add the users " + users.keySet(),
         channel -> {
-          var unused =
+          var _ =
               AccessGrpc.newBlockingStub(channel)
                   .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
                   .changeRules(change);
@@ -84,7 +84,7 @@ public final class GuestAdmin {
           if (map.find(at).start().equals(at)) {
             return true;
           }
-          var unused =
+          var _ =
               admin.splitShard(
                   SplitShardRequest.newBuilder()
                       .setShardId(map.find(at).shardId())

@@ -50,7 +50,7 @@ public final class GuestNode implements AutoCloseable {
     uncaught = new UncaughtErrors(faults);
     threads = uncaught.group("silkkv-node");
     node = startIn(threads, config, nanoTime);
-    var unused =
+    var _ =
         fatal.thenRun(() -> {
           fault.complete(String.valueOf(faults.fault()));
           failed.countDown();

@@ -56,7 +56,7 @@ final class ShardProposer {
     }
     CompletableFuture<CommandResult> result = new CompletableFuture<>();
     try {
-      var unused =
+      var _ =
           CompletableFuture.supplyAsync(
                   () -> prechecked(command), replica.group().hosted().state().readers())
               .thenCompose(checked -> append(checked, sender, caller))

@@ -48,7 +48,7 @@ class BadLinksTest {
         links.put(List.of(from, to), link);
         peers.add(new PeerSpec(to, link.address()));
       }
-      var unused = cluster.server(from).open(new GroupSpec(direct.groupId(), peers));
+      var _ = cluster.server(from).open(new GroupSpec(direct.groupId(), peers));
     }
     cluster.put(GROUP, "first", new byte[1]);
     cluster.awaitAllApplied(GROUP);

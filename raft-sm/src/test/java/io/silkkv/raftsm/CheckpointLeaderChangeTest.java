@@ -249,7 +249,7 @@ class CheckpointLeaderChangeTest {
     append("n2", 3, 0, null).join();
     append("n2", 3, 1, at(3, 0)).join();
     disk.acquireUninterruptibly();
-    var unused = append("n2", 3, 2, at(3, 1));
+    var _ = append("n2", 3, 2, at(3, 1));
     Awaitility.await().until(disk::hasQueuedThreads);
     var queued = append("n3", 4, index, at(3, index - 1));
     RaftLog log = host.server().getDivision(RaftGroupId.valueOf(GROUP)).getRaftLog();

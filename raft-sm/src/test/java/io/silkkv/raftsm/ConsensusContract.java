@@ -167,7 +167,7 @@ abstract class ConsensusContract {
     String next = followers(old).get(0);
     stallDisk(old, true);
 
-    var unused = group(old).transferLeadership(next);
+    var _ = group(old).transferLeadership(next);
 
     await(() -> group(next).state().ready());
     assertThat(shard(old).holdsLease()).isFalse();

@@ -115,7 +115,7 @@ class FullDiskTest {
           directory.resolve(victim + "/raft/" + new UUID(0x51, SHARD) + "/current/raft-meta");
       try (Filler filler = new Filler(directory)) {
         assertThat(filler.full.await(60, TimeUnit.SECONDS)).isTrue();
-        CompletableFuture<Void> unused =
+        CompletableFuture<Void> _ =
             cluster.replica(leader, SHARD).group().transferLeadership(victim);
         Awaitility.await()
             .pollInterval(Duration.ofMillis(5))

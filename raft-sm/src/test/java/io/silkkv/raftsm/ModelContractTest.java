@@ -70,7 +70,7 @@ class ModelContractTest extends ConsensusContract {
             () -> Long.MAX_VALUE,
             () -> Long.MAX_VALUE);
     ports.listen(host, List.of(server.transferService()), caller -> Context.ROOT);
-    var unused = server.open(new GroupSpec(new UUID(1, GROUP), peers(members)));
+    var _ = server.open(new GroupSpec(new UUID(1, GROUP), peers(members)));
     hosts.put(name, host);
     servers.put(name, server);
   }

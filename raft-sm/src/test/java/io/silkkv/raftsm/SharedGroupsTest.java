@@ -508,7 +508,7 @@ class SharedGroupsTest {
   private void addThird(long group) {
     GroupReplica leader = leader(group);
     if (leader.members().settled()) {
-      var unused = leader.changeMembers(Set.of("n1", "n2"), cluster.groupSpec(group, ALL).peers());
+      var _ = leader.changeMembers(Set.of("n1", "n2"), cluster.groupSpec(group, ALL).peers());
     }
   }
 
@@ -524,7 +524,7 @@ class SharedGroupsTest {
       }
     });
     try {
-      var unused = leader(group).change(++mapVersion, change);
+      var _ = leader(group).change(++mapVersion, change);
       waiting.get();
       task.run();
     } finally {

@@ -170,7 +170,7 @@ public final class SimulatedServer {
 
     static <T> Flush<T> of(CompletableFuture<T> flush, Runnable flushOne) {
       Flush<T> own = new Flush<>(flushOne);
-      var unused =
+      var _ =
           flush.whenComplete((position, failure) -> {
             if (failure == null) {
               own.complete(position);

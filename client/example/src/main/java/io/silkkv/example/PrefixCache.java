@@ -39,7 +39,7 @@ final class PrefixCache implements AutoCloseable {
   /** Returns when the copy is complete. */
   static PrefixCache load(KvClient client, String prefix) {
     PrefixCache cache = new PrefixCache(client, prefix);
-    var unused = cache.thread.scheduleWithFixedDelay(cache::follow, 0, 1, TimeUnit.SECONDS);
+    var _ = cache.thread.scheduleWithFixedDelay(cache::follow, 0, 1, TimeUnit.SECONDS);
     cache.loaded.join();
     return cache;
   }

@@ -97,7 +97,7 @@ final class ConnectionCommands {
       throw Refusal.syntax();
     }
     String user = args.size() == 3 ? args.get(1) : null;
-    return logIn(session, user, args.getLast()).thenApply(done -> Reply.OK);
+    return logIn(session, user, args.get(args.size() - 1)).thenApply(done -> Reply.OK);
   }
 
   /** The token alone says who the user is. */

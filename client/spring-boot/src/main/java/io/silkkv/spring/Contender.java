@@ -91,7 +91,7 @@ final class Contender {
         NANOSECONDS.sleep(Math.min(pauseNanos(), waitNanos - waitedNanos()));
       }
     } catch (KvException.Interrupted e) {
-      var unused = Thread.interrupted();
+      var _ = Thread.interrupted();
       throw new InterruptedException("while waiting for the lock " + new String(key, UTF_8));
     } finally {
       withdraw();
@@ -155,7 +155,7 @@ final class Contender {
   private void withdraw() {
     if (next && ticket != null) {
       KvBatch own = KvBatch.create().ifValue(reservationKey, ticket.getBytes(UTF_8));
-      var unused = client.async().write(own.delete(reservationKey));
+      var _ = client.async().write(own.delete(reservationKey));
     }
   }
 

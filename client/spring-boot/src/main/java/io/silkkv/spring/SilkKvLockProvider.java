@@ -83,7 +83,7 @@ public final class SilkKvLockProvider implements ExtensibleLockProvider {
     } catch (KvException failure) {
       if (failure.maybeApplied()) {
         // Otherwise no instance would run the job until the lock's time is over.
-        var unused = client.async().write(KvBatch.create().ifValue(key, value).delete(key));
+        var _ = client.async().write(KvBatch.create().ifValue(key, value).delete(key));
       }
       throw failure;
     }
@@ -118,8 +118,7 @@ public final class SilkKvLockProvider implements ExtensibleLockProvider {
           Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
       KvBatch guarded = fence.guard(KvBatch.create());
       boolean over = left.isNegative() || left.isZero();
-      var unused =
-          isApplied(over ? guarded.delete(fence.key) : guarded.touch(fence.key, ttl(left)));
+      var _ = isApplied(over ? guarded.delete(fence.key) : guarded.touch(fence.key, ttl(left)));
     }
 
     @Override

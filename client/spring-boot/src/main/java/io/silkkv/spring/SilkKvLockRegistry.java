@@ -70,7 +70,7 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
   @SuppressForbidden(reason = "the one place where the starter reads the real clock")
   public SilkKvLockRegistry(KvClient client, String prefix, Duration ttl) {
     // A bad TTL is refused now, and not at the first lock.
-    var unused = LockOptions.key(prefix).ttl(ttl);
+    var _ = LockOptions.key(prefix).ttl(ttl);
     this.client = client;
     this.prefix = prefix;
     this.ttl = ttl;
@@ -202,7 +202,7 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
 
     private void keep(KvLock lock, LocalQueues.Turn turn) {
       holds.put(owner(), new Hold(lock, turn, 1, false));
-      var unused =
+      var _ =
           lock.lost()
               .thenAccept(why -> {
                 turn.end();

@@ -217,7 +217,7 @@ final class EmbeddedDeployment implements Deployment {
   private synchronized void setFault(Kind kind, String node, boolean begins) {
     change(List.of(LinkCommand.ofNode(kind, node, begins)));
     LinkCommand fault = LinkCommand.ofNode(kind, node, true);
-    var unused = begins ? faults.add(fault) : faults.remove(fault);
+    var _ = begins ? faults.add(fault) : faults.remove(fault);
   }
 
   @Override

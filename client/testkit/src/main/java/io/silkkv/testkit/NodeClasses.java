@@ -96,7 +96,7 @@ final class NodeClasses {
     }
 
     void close() throws Exception {
-      var unused = call(GUEST, node, "close");
+      var _ = call(GUEST, node, "close");
     }
   }
 
@@ -113,22 +113,22 @@ final class NodeClasses {
   }
 
   void addDetours(Map<String, String> byAdvertised) throws Exception {
-    var unused = call(DETOURS, null, "add", byAdvertised);
+    var _ = call(DETOURS, null, "add", byAdvertised);
   }
 
   void removeDetours(Map<String, String> byAdvertised) throws Exception {
-    var unused = call(DETOURS, null, "remove", byAdvertised);
+    var _ = call(DETOURS, null, "remove", byAdvertised);
   }
 
   /** The files are an admin's CA, certificate and key. */
   void addUsers(List<String> endpoints, List<Path> tls, Map<String, Map<String, String>> users)
       throws Exception {
-    var unused = call(ADMIN, null, "addUsers", endpoints, tls, users);
+    var _ = call(ADMIN, null, "addUsers", endpoints, tls, users);
   }
 
   /** Without TLS, there are no files. */
   void split(List<String> endpoints, List<Path> tls, byte[] key) throws Exception {
-    var unused = call(ADMIN, null, "split", endpoints, tls, key);
+    var _ = call(ADMIN, null, "split", endpoints, tls, key);
   }
 
   /** Calls a class's only public method of a name, and throws what that throws. */

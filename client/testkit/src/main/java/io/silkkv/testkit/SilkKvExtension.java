@@ -117,7 +117,7 @@ public final class SilkKvExtension
 
   @Override
   public void afterAll(ExtensionContext context) {
-    var unused = leave(context);
+    var _ = leave(context);
   }
 
   @Override

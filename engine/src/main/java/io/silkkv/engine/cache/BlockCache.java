@@ -330,7 +330,7 @@ public final class BlockCache {
       List<Block> victims = memory.victims(length);
       if (kind.isPreloaded() && victims.stream().anyMatch(EvictionOrder::isWanted)) {
         // The next attempt may find the slot of another.
-        var unused = evictFor(kind);
+        var _ = evictFor(kind);
         return null;
       }
       for (Block victim : victims) {

@@ -123,7 +123,7 @@ final class BlockMemory {
     }
     for (int chunk = 0; chunk < chunksAtOnce; chunk++) {
       for (int slot = 0; slot < Math.max(1, chunkBytes / USUAL_SLOT_BYTES); slot++) {
-        Block unused = blockAt(chunk, slot);
+        Block _ = blockAt(chunk, slot);
       }
     }
   }

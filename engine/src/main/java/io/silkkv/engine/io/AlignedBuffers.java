@@ -52,7 +52,7 @@ final class AlignedBuffers {
 
   /** Gives back what {@link #takeForRead} gave. */
   void giveAfterRead(ByteBuffer buffer) {
-    var unused = idle.offer(buffer);
+    var _ = idle.offer(buffer);
     reads.release();
   }
 
@@ -63,7 +63,7 @@ final class AlignedBuffers {
 
   /** Takes it back; what nobody will need soon is left to the collector. */
   void giveLarge(ByteBuffer buffer) {
-    var unused = idleLarge.offer(buffer);
+    var _ = idleLarge.offer(buffer);
   }
 
   /**

@@ -197,7 +197,7 @@ public final class LocalFileSystem implements FileSystem {
   @Override
   public void syncDirectory(Path directory) throws IOException {
     if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      var unused = Files.readAttributes(directory, BasicFileAttributes.class);
+      var _ = Files.readAttributes(directory, BasicFileAttributes.class);
       return;
     }
     try (SyncChannel channel = SyncChannel.ofDirectory(directory)) {

@@ -169,7 +169,7 @@ public final class CachePreloader {
   private void lookUp(Slice key) {
     Version version = versions.pin().version();
     try {
-      var unused = version.get(key, Long.MAX_VALUE, IoClass.WARM, uncounted);
+      var _ = version.get(key, Long.MAX_VALUE, IoClass.WARM, uncounted);
     } catch (CorruptionException e) {
       version.files().stream()
           .filter(table -> table.reader().name().equals(e.file()))

@@ -300,12 +300,12 @@ public final class BackgroundJobs implements AutoCloseable {
 
   @GuardedBy("lock")
   private Deque<Slot> queue(JobPool pool) {
-    return queues.computeIfAbsent(pool, unused -> new ArrayDeque<>());
+    return queues.computeIfAbsent(pool, _ -> new ArrayDeque<>());
   }
 
   @GuardedBy("lock")
   private Condition queued(JobPool pool) {
-    return queued.computeIfAbsent(pool, unused -> lock.newCondition());
+    return queued.computeIfAbsent(pool, _ -> lock.newCondition());
   }
 
   /** Ends the threads after the jobs that run now; queued slots never run. Idempotent. */

@@ -111,7 +111,7 @@ final class IoLimiter<L extends TokenPolicy> implements AutoCloseable {
       while (!request.granted() && !closed && !request.stopped()) {
         long nanos = Math.min(policy.nanosUntilDue(request, now), pollNanos);
         try {
-          var unused = wake.awaitNanos(Math.max(MIN_WAIT_NANOS, nanos));
+          var _ = wake.awaitNanos(Math.max(MIN_WAIT_NANOS, nanos));
         } catch (InterruptedException e) {
           interrupted = true;
         }

@@ -317,7 +317,7 @@ final class SilkControl implements AutoCloseable {
     windowStart = new Carried(now, traffic.requests().all());
     if (estimate == null) {
       estimate = new IopsEstimate(controlled.budget().iops());
-      var unused = times.queued(IopsEstimate.WINDOW_NANOS);
+      var _ = times.queued(IopsEstimate.WINDOW_NANOS);
       return;
     }
     long limit = estimate.limit();

@@ -27,7 +27,7 @@ final class ReadBuffers {
   /** Gives back what {@link #take} gave. */
   static void give(byte[] bytes) {
     if (bytes.length == BYTES) {
-      boolean unused = IDLE.offer(bytes);
+      boolean _ = IDLE.offer(bytes);
     }
   }
 }

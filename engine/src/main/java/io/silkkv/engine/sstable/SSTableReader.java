@@ -405,7 +405,7 @@ public final class SSTableReader implements AutoCloseable {
 
   /** {@link #verify(BooleanSupplier)} that also shows each key and value, valid during the call. */
   public void verify(IoClass why, BiConsumer<Slice, Slice> entries) {
-    boolean unused = new TableVerifier(this, why, () -> false, entries).run();
+    boolean _ = new TableVerifier(this, why, () -> false, entries).run();
   }
 
   /**

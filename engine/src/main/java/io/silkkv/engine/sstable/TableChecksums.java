@@ -28,14 +28,14 @@ public final class TableChecksums {
     BlockFile blocks = new BlockFile(file, name);
     try (SSTableReader table = SSTableReader.open(file, name, none.newId(), none, why)) {
       if (table.footer().hasDictionary()) {
-        Slice unused = table.uncachedBlock(table.footer().dictionaryHandle(), why);
+        Slice _ = table.uncachedBlock(table.footer().dictionaryHandle(), why);
       }
       BlockIterator index = new BlockIterator(name);
       byte[] block = new byte[0];
       for (int at = 0; at < table.top().size(); at++) {
         TopIndex.Partition partition = table.top().get(at);
         if (partition.filter() != null) {
-          Slice unused = table.uncachedBlock(partition.filter(), why);
+          Slice _ = table.uncachedBlock(partition.filter(), why);
         }
         index.open(table.uncachedBlock(partition.index(), why), partition.index().offset());
         for (index.seekToFirst(); index.valid(); index.next()) {
@@ -45,7 +45,7 @@ public final class TableChecksums {
           if (data.readNBytes(block, 0, length) < length) {
             throw blocks.corrupt(handle.offset(), "the file ends within the block");
           }
-          byte unused = blocks.check(block, 0, handle);
+          byte _ = blocks.check(block, 0, handle);
         }
       }
     }

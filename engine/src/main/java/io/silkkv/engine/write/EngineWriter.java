@@ -147,7 +147,7 @@ public final class EngineWriter {
   public void ingest(WriteBatch before, TableFile table, LogPosition position, byte[] attachment) {
     state.ingest(table);
     write(before, position.sequence() - 1, position);
-    var unused = enqueue(table, new VersionEdit.Flushed(position, Slice.wrap(attachment.clone())));
+    var _ = enqueue(table, new VersionEdit.Flushed(position, Slice.wrap(attachment.clone())));
   }
 
   /** Whether the memtable is full, or somebody has asked for its flush. */

@@ -122,7 +122,7 @@ public final class Flusher {
   /** See {@link io.silkkv.engine.api.StorageEngine#flushAfter}. */
   public void waitFor(CompletableFuture<?> condition) {
     barrier = CompletableFuture.allOf(barrier, condition);
-    var unused = barrier.whenComplete((done, failure) -> slot.request());
+    var _ = barrier.whenComplete((done, failure) -> slot.request());
   }
 
   private boolean isExpress() {
@@ -147,7 +147,7 @@ public final class Flusher {
       return;
     }
     try {
-      var unused = condition.join();
+      var _ = condition.join();
       engine.flushing().accept(next.flushed().position());
       long written = flush(next);
       waitsForSpace = written < 0;

@@ -140,7 +140,7 @@ public final class RangeTombstoneBudget {
 
     /** The engine has added range tombstones. The next tick decides who purges. */
     void wrote() {
-      boolean unused = recount();
+      boolean _ = recount();
     }
 
     private boolean recount() {

@@ -19,7 +19,7 @@ class NodeWriteLoadTest {
 
   @Test
   void aTrickleLeavesNoIdlePeriod() {
-    var unused = after(100, 60 << 10);
+    var _ = after(100, 60 << 10);
 
     assertThat(after(5, 0)).isFalse();
     assertThat(node.isInIdlePeriod()).isFalse();

@@ -49,7 +49,7 @@ class OverloadModelTest {
     var setup = new NodeModel.Setup(options, Keys.UNIFORM, 3, 16 * MIB, 400, 6 * MIB, SLICE_VOLUME);
     var node = new NodeModel(setup, seeded.random());
     node.offer(150, SLICE_CAPACITY / 2);
-    var unused = node.takeResult();
+    var _ = node.takeResult();
     return node;
   }
 

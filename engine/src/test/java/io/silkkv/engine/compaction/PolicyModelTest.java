@@ -58,7 +58,7 @@ class PolicyModelTest {
             MIB,
             FAST);
     node.run(100, 80 << 10);
-    var unused = node.takeResult();
+    var _ = node.takeResult();
     node.run(240, 80 << 10);
     return node.takeResult();
   }
@@ -133,7 +133,7 @@ class PolicyModelTest {
   void deletesAndLargeValuesKeepTheBudgetAndTheBoundOnBytes(Keys keys) {
     NodeModel node = node(TIERED, keys, 1, 12 * MIB, MIB / 5, FAST);
     node.run(50, 200_000);
-    var unused = node.takeResult();
+    var _ = node.takeResult();
 
     node.run(200, 200_000);
 
@@ -181,7 +181,7 @@ class PolicyModelTest {
   void equalShardsFallOutOfStepSoThatTheNodesSpaceStaysLevel() {
     NodeModel node = node(TIERED, Keys.UNIFORM, 12, 2 * MIB, MIB / 2, FAST);
     node.run(100, 250_000);
-    var unused = node.takeResult();
+    var _ = node.takeResult();
 
     node.run(100, 250_000);
 
@@ -228,7 +228,7 @@ class PolicyModelTest {
     node.run(30, 3_000_000);
     node.run(5, 0);
     node.leaveFree(31 * MIB, 32 * MIB);
-    var unused = node.takeResult();
+    var _ = node.takeResult();
 
     node.run(60, 0);
 
@@ -276,7 +276,7 @@ class PolicyModelTest {
   void thousandShardsKeepTheBudget() {
     NodeModel many = node(TIERED, Keys.UNIFORM, 1_000, 2 * MIB, 40 * MIB, 10 * FAST);
     many.run(100, 20e6);
-    var unused = many.takeResult();
+    var _ = many.takeResult();
     many.run(60, 20e6);
 
     Result result = many.takeResult();
@@ -318,7 +318,7 @@ class PolicyModelTest {
     var node = new NodeModel(setup, seeded.random());
     double rate = Math.min(shards * shardMib * MIB / 100.0, 64 * MIB);
     node.run(100, rate);
-    var unused = node.takeResult();
+    var _ = node.takeResult();
     node.run(shardMib > 10_000 ? 150 : 240, rate);
     Result result = node.takeResult();
     System.out.print(

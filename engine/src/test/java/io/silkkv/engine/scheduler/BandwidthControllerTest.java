@@ -276,7 +276,7 @@ class BandwidthControllerTest {
     flushNeed = 300 * MB;
     for (int i = 0; i < 20; i++) {
       writtenBytes += 60 * MB / 100;
-      var unused = run(1, 0);
+      var _ = run(1, 0);
     }
 
     assertThat(controller.current().internal().writes()).isBetween(120 * MB, 130 * MB);
@@ -289,7 +289,7 @@ class BandwidthControllerTest {
     flushNeed = 300 * MB;
     for (int i = 0; i < 300; i++) {
       writtenBytes += 80 * MB / 100;
-      var unused = run(1, 0);
+      var _ = run(1, 0);
     }
 
     assertThat(run(CapacityEstimator.WINDOW, 0).flushFloor()).isLessThan(115 * MB);

@@ -56,7 +56,7 @@ class FsyncBudgetTest {
       moved += step;
       requests += step / given.requestBytes();
       now += 1_000_000_000 / LOOKS_PER_SECOND;
-      var unused = controller.sample(sample());
+      var _ = controller.sample(sample());
     }
     return (syncs - before) / seconds;
   }
@@ -79,7 +79,7 @@ class FsyncBudgetTest {
   @CsvSource({"0, 14", "3000, 14", "1000, 12"})
   void fsyncsYieldUntilCompactionKeepsUp(long iops, int entryMegabytes) {
     controller = volume(iops);
-    var unused = run(600, entryMegabytes * MB, 3_000);
+    var _ = run(600, entryMegabytes * MB, 3_000);
     double backlog = due;
 
     assertThat(run(60, entryMegabytes * MB, 3_000)).isGreaterThan(100);
@@ -88,7 +88,7 @@ class FsyncBudgetTest {
 
   @Test
   void fsyncsKeepATwentiethOfTheBandwidthInAnOverload() {
-    var unused = run(600, 20 * MB, 3_000);
+    var _ = run(600, 20 * MB, 3_000);
 
     assertThat(run(10, 20 * MB, 3_000) * SYNC_BYTES / MB).isBetween(6.0, 6.5);
   }
@@ -110,7 +110,7 @@ class FsyncBudgetTest {
   @CsvSource({"0, 800, 128", "100000, 800, 128", "3000, 100, 128", "3000, 800, 256"})
   void backgroundRequestsAreLargeOnlyWhileIopsAreShort(long iops, int syncsPerSecond, int kib) {
     controller = volume(iops);
-    var unused = run(10, 8 * MB, syncsPerSecond);
+    var _ = run(10, 8 * MB, syncsPerSecond);
 
     assertThat(controller.current().requestBytes()).isEqualTo(kib << 10);
   }
@@ -121,7 +121,7 @@ class FsyncBudgetTest {
     controller =
         new BandwidthController(
             SilkSettings.DEFAULTS.on(DeviceBudget.shared((long) (4 * MB)).withIops(iops)), 2);
-    var unused = run(10, 0.2 * MB, 10);
+    var _ = run(10, 0.2 * MB, 10);
 
     assertThat(controller.current().requestBytes()).isEqualTo(kib << 10);
   }
@@ -147,7 +147,7 @@ class FsyncBudgetTest {
         new BandwidthController(
             SilkSettings.DEFAULTS.on(DeviceBudget.shared((long) (12 * MB)).withIops(150)), 2);
     due = 100_000 * MB;
-    var unused = run(60, 0, 10);
+    var _ = run(60, 0, 10);
 
     assertThat((moved + syncs * SYNC_BYTES) / 60 / MB).isGreaterThan(11.2);
   }

@@ -90,7 +90,7 @@ class IopsEstimateTest {
   }
 
   private void settle(double seconds) {
-    var unused = run(seconds);
+    var _ = run(seconds);
   }
 
   @ParameterizedTest

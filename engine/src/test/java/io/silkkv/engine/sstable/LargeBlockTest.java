@@ -32,7 +32,7 @@ class LargeBlockTest {
       all.add(new RangeDeletion(Slice.utf8(prefix + "/"), Slice.utf8(prefix + "0"), i));
     }
     RangeDeletions ranges = RangeDeletions.ofBatch(all);
-    var unused =
+    var _ =
         new SSTableWriter(files.create(Tables.FILE, IoClass.FLUSH), "t", SSTableOptions.DEFAULTS)
             .finish(ranges);
     return ranges;
@@ -49,7 +49,7 @@ class LargeBlockTest {
 
   @Test
   void flippedBitIsFoundByAnOpenAndByAScrub() throws IOException {
-    var unused = write();
+    var _ = write();
     try (SSTableReader table = Tables.open(files, Tables.FILE, cache)) {
       BlockHandle block = table.footer().propertiesHandle();
       for (int round = 0; round < 20; round++) {
@@ -70,7 +70,7 @@ class LargeBlockTest {
 
   @Test
   void hardLinksShareTheirRangeDeletions() throws IOException {
-    var unused = write();
+    var _ = write();
     try (SSTableReader one = openShared();
         SSTableReader other = openShared()) {
       assertThat(one.properties().ranges()).isSameAs(other.properties().ranges());

@@ -52,7 +52,7 @@ public final class MicroBenchmarks {
           .measurementTime(TimeValue.seconds(1));
     }
     try {
-      var unused = new Runner(options.build()).run();
+      var _ = new Runner(options.build()).run();
     } catch (NoBenchmarksException none) {
       // What a person names may lie in another module.
       if (measured == null) {

@@ -27,7 +27,7 @@ public final class Together {
     try {
       CompletionService<T> steps = new ExecutorCompletionService<>(threads);
       for (T item : items) {
-        var unused =
+        var _ =
             steps.submit(() -> {
               step.take(item);
               return item;
@@ -40,7 +40,7 @@ public final class Together {
       throw e.getCause() instanceof Exception failure ? failure : e;
     } finally {
       threads.shutdownNow();
-      boolean unused = threads.awaitTermination(1, TimeUnit.MINUTES);
+      boolean _ = threads.awaitTermination(1, TimeUnit.MINUTES);
     }
   }
 

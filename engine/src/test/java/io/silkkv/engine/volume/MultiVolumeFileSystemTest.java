@@ -220,7 +220,7 @@ class MultiVolumeFileSystemTest {
     start(new Layout(4, TablePlacement.OVERLAP, 0));
     Map<Path, Double> overlap = Map.of(table(0), 1.0, table(1), 0.7, table(2), 0.3, table(3), 1.0);
     for (Path table : overlap.keySet()) {
-      var unused = files.open(table);
+      var _ = files.open(table);
     }
     ((MultiVolumeFileSystem) files).createTable(table(4), IoClass.DEEP, () -> overlap).close();
     assertThat(volumes.get(2).statistics().tables()).isEqualTo(2);

@@ -82,7 +82,7 @@ public final class Fence {
     Executor serialExecutor = loop.serialExecutor();
     Runnable look =
         () -> {
-          var unused =
+          var _ =
               fence
                   .ask(maps.confirmed() ? maps.map() : null)
                   .thenAcceptAsync(theirs -> fence.compare(theirs, faults), serialExecutor);

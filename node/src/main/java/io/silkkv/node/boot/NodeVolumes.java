@@ -228,7 +228,7 @@ public final class NodeVolumes {
     watched.add(new WatchedVolume(config.get(Setting.NODE_DATA_DIR), disks.data(), volumes.get(0)));
     for (Further other : others) {
       TableVolume volume = volumes.get(watched.size());
-      var unused = other.death().thenRun(volume::giveUp);
+      var _ = other.death().thenRun(volume::giveUp);
       calibrate(other, volume);
       watched.add(new WatchedVolume(other.directory().root(), other.watch(), volume));
     }

@@ -208,7 +208,7 @@ class ApplyLagTest extends TransactionFixture {
   }
 
   private void sendUntilAdmitted(StreamCall.Builder call) {
-    var unused =
+    var _ =
         send(call)
             .thenAccept(reply -> {
               if (repeating && isThrottled(reply.getError())) {

@@ -126,7 +126,7 @@ class ContentionTest extends TransactionFixture {
       callers--;
       return;
     }
-    var unused =
+    var _ =
         request(load)
             .thenCompose(request -> send(commit(request.setHeader(TWO_SECONDS))))
             .thenAccept(reply -> {

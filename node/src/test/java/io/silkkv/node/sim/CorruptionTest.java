@@ -137,7 +137,7 @@ class CorruptionTest {
                 new Condition.ValueEquals(
                     Slice.utf8(key), Slice.wrap(values.get(key).toByteArray())))
             .toList();
-    var unused =
+    var _ =
         leader.propose(
             new Command(null, unchanged, new WriteBatch().put(Slice.utf8("done"), Slice.EMPTY)));
 

@@ -242,7 +242,7 @@ final class Faults {
     Runnable release =
         () -> {
           List<Key> passed = held.stream().filter(key -> key.wroteSince(began)).toList();
-          var unused =
+          var _ =
               hold.release()
                   .thenAccept(inForce -> {
                     if (inForce && !passed.isEmpty()) {

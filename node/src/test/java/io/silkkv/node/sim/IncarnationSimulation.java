@@ -201,7 +201,7 @@ final class IncarnationSimulation {
     await("the new cluster", () -> acknowledged > 0 && cluster.weakness().isEmpty());
     world.every(() -> world.between(1, 300), this::get);
     cluster.forgetDisks();
-    Disk unused = old.swap(shelved);
+    Disk _ = old.swap(shelved);
     calm = world.random().nextBoolean();
     world.run(world.between(0, 20_000));
     heal();

@@ -72,7 +72,7 @@ class LargeCommitsTest extends TransactionFixture {
         .isTrue();
     assertAtomicAndAppliedOnce(2);
 
-    var unused = halfway(3);
+    var _ = halfway(3);
     cluster.nodes.forEach(node -> node.stop(true, Duration.ofSeconds(1)));
     assertAtomicAndAppliedOnce(3);
   }

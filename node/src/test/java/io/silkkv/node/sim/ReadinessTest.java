@@ -76,7 +76,7 @@ class ReadinessTest extends SettingsFixture {
 
   private void move(String from, String to) {
     var request = ChangeReplicasRequest.newBuilder().setShardId(DATA);
-    var unused =
+    var _ =
         ask(
             leaderOf(ShardMap.META_SHARD_ID),
             AdminGrpc.getChangeReplicasMethod(),
@@ -140,7 +140,7 @@ class ReadinessTest extends SettingsFixture {
     for (long group : new long[] {Handovers.NEW_GROUP, DATA}) {
       world.run(Duration.ofSeconds(5));
       var handover = HandOverShardRequest.newBuilder().setShardId(right).setTargetGroup(group);
-      var unused =
+      var _ =
           ask(
               leaderOf(ShardMap.META_SHARD_ID),
               AdminGrpc.getHandOverShardMethod(),

@@ -89,7 +89,7 @@ class RecordingTest extends SettingsFixture {
     world.run(Duration.ofSeconds(30));
     SimulatedNode lost = followers().get(0);
     lost.stop(false, Duration.ofSeconds(1));
-    var unused = lost.wipe();
+    var _ = lost.wipe();
     world.run(Duration.ofSeconds(30));
 
     WhyReport report = why();

@@ -152,7 +152,7 @@ public final class ReshapeSimulation {
   }
 
   private void flush(ShardReplica parent, SimulatedNode node) {
-    var unused =
+    var _ =
         parent
             .flush()
             .thenRun(() -> {

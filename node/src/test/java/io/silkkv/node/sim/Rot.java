@@ -78,7 +78,7 @@ record Rot(MemFileSystem files) {
 
   private boolean isCorrupt(Path table) {
     try {
-      String unused = CheckedDigest.of(new OfflineFileSystem(files), table, () -> false);
+      String _ = CheckedDigest.of(new OfflineFileSystem(files), table, () -> false);
       return false;
     } catch (CorruptionException | IOException e) {
       return true;

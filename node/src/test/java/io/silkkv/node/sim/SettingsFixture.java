@@ -129,7 +129,7 @@ abstract class SettingsFixture extends TransactionFixture {
   }
 
   void flush() {
-    var unused = await(up().server().replica(DATA).flush());
+    var _ = await(up().server().replica(DATA).flush());
   }
 
   /** Puts the keys from {@link #key key(0)} on, in one write. */

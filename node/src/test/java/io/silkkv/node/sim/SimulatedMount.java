@@ -170,7 +170,7 @@ final class SimulatedMount extends ForwardingFileSystem implements Mount {
   @Override
   public boolean isDirectory(Path path) {
     try {
-      var unused = disk.list(path);
+      var _ = disk.list(path);
       return true;
     } catch (IOException missingOrAFile) {
       return false;

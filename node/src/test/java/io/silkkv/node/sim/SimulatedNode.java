@@ -415,7 +415,7 @@ final class SimulatedNode {
     }
 
     cluster.ports.listen(process, lobby.services(), new CallContexts());
-    var unused =
+    var _ =
         lobby
             .start()
             .whenComplete((id, failure) ->

@@ -78,7 +78,7 @@ class SmallMessagesTest extends TransactionFixture {
   private boolean commitsUnderThatLeader() {
     var reply = send(StreamCall.newBuilder().setWrite(write(put("a", LARGE))));
     Optional<SimulatedNode> asked = Optional.of(contacts.get(0));
-    var unused =
+    var _ =
         world.runUntil(
             () -> reply.isDone() || !cluster.leaderOf(GROUP).equals(asked), Duration.ofSeconds(5));
     return reply.isDone() && !reply.join().hasError();
@@ -102,7 +102,7 @@ class SmallMessagesTest extends TransactionFixture {
   @Test
   void theOldLeaderSendsCallsBackThatItCouldNotForward() {
     loseLargeMessagesOf(old);
-    var unused = putLarge();
+    var _ = putLarge();
     contacts = List.of(old);
 
     var reply = call(StreamCall.newBuilder().setCallId(1).setWrite(write(put("a", LARGE))));
@@ -114,7 +114,7 @@ class SmallMessagesTest extends TransactionFixture {
   @Test
   void aLeadershipThatIsGivenBackLeavesAgain() {
     loseLargeMessagesOf(old);
-    var unused = putLarge();
+    var _ = putLarge();
     world.run(Duration.ofSeconds(1));
     var next = leader().running().orElseThrow();
     String peer = cluster.map().node(old.name).peerId();
@@ -131,7 +131,7 @@ class SmallMessagesTest extends TransactionFixture {
   void equallyBadLinksMoveNoLeaderAndItsStatusShowsTheStall() {
     cluster.nodes.forEach(this::loseLargeMessagesOf);
     contacts = List.of(old);
-    var unused = send(StreamCall.newBuilder().setWrite(write(put("a", LARGE))));
+    var _ = send(StreamCall.newBuilder().setWrite(write(put("a", LARGE))));
 
     world.run(Duration.ofMinutes(1));
 

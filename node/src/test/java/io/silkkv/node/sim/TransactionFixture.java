@@ -103,7 +103,7 @@ abstract class TransactionFixture {
   }
 
   void repeat(Supplier<StreamCall.Builder> calls, List<StreamReply> replies) {
-    var unused =
+    var _ =
         send(calls.get())
             .thenAccept(reply -> {
               replies.add(reply);

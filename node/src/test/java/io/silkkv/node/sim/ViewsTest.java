@@ -139,7 +139,7 @@ class ViewsTest extends ViewFixture {
     var range = ScanRequest.newBuilder().setStart(bytes("h")).setEnd(bytes("o"));
     var pages =
         byFunction ? scanInView(range, PinnedView.getDefaultInstance()) : scan(range.setPin(true));
-    var unused =
+    var _ =
         pages.thenAccept(all -> {
           sights.add(Left.of(all));
           if (repeating) {
@@ -309,7 +309,7 @@ class ViewsTest extends ViewFixture {
   }
 
   private void scanOn(List<Long> sums) {
-    var unused =
+    var _ =
         scan(snapshot().setPageBytes(1))
             .thenAccept(pages -> {
               sums.add(sum(pages));

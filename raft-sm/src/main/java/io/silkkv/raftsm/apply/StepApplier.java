@@ -247,7 +247,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
     SessionStamp session = intent.session();
     if (session != null) {
       // The session may be gone, or have the outcome from the other half of a split.
-      var unused =
+      var _ =
           conclude(
               session,
               intent.receipt() == null

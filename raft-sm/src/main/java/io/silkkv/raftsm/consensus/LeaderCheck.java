@@ -70,7 +70,7 @@ public final class LeaderCheck {
 
   void afterHedgeDelay(Runnable task) {
     try {
-      var unused = timer.schedule(task, HEDGE_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = timer.schedule(task, HEDGE_DELAY.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException stopping) {
       task.run();
     }
@@ -103,7 +103,7 @@ public final class LeaderCheck {
       if (answer.isDone()) {
         answered(peerId, asked, answer.join());
       } else {
-        var unused =
+        var _ =
             answer.thenAccept(affirmed -> {
               answered(peerId, asked, affirmed);
               ask();

@@ -158,7 +158,7 @@ public final class LeaderMonitor {
               follower.forgetLeader(gone);
             }
           };
-      var unused = timer.schedule(forget, wait, TimeUnit.NANOSECONDS);
+      var _ = timer.schedule(forget, wait, TimeUnit.NANOSECONDS);
       // By group, so that one survivor does not get all the leaderships.
       int rank = Math.floorMod(place + group, rivals.size());
       long first = heard.at + promiseNanos + MARGIN_NANOS + rank * STAGGER_NANOS;
@@ -184,6 +184,6 @@ public final class LeaderMonitor {
             campaignAt(nanoTime.getAsLong() + period, period, heard);
           }
         };
-    var unused = timer.schedule(attempt, at - nanoTime.getAsLong(), TimeUnit.NANOSECONDS);
+    var _ = timer.schedule(attempt, at - nanoTime.getAsLong(), TimeUnit.NANOSECONDS);
   }
 }

@@ -161,7 +161,7 @@ public final class Expirer {
         if (deletes.isEmpty()) {
           goOn(deletes, true);
         } else {
-          var unused = propose(deletes).thenAccept(applied -> goOn(deletes, applied));
+          var _ = propose(deletes).thenAccept(applied -> goOn(deletes, applied));
         }
       } catch (CorruptionException cause) {
         failed = true;

@@ -176,7 +176,7 @@ public final class Timekeeper {
     if (unpaused.isDone() || isBehind()) {
       logPresent();
     } else {
-      var unused = unpaused.thenRun(this::logPresent);
+      var _ = unpaused.thenRun(this::logPresent);
     }
   }
 
@@ -232,7 +232,7 @@ public final class Timekeeper {
       stamping.set(false);
       return;
     }
-    var unused =
+    var _ =
         log.propose(Command.updating(null, List.of(), List.of()).at(stamp))
             .whenComplete((result, failure) -> stamping.set(false))
             .thenRun(this::wake);

@@ -288,7 +288,7 @@ final class EntryApplier {
         stores.get(listed.shardId()).steps().apply(entry, listed.step(at));
     ReplicaStore child = earlyChildren.get(listed.shardId());
     if (child != null) {
-      var unused = child.steps().apply(entry, listed.step(at).mirror());
+      var _ = child.steps().apply(entry, listed.step(at).mirror());
     }
     passed(listed, at);
     return results;

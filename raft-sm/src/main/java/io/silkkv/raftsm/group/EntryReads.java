@@ -87,7 +87,7 @@ final class EntryReads {
     if (bytes > 0 && bytes <= lookup.maxValueBytes()) {
       valueBytes.addAndGet(bytes);
       if (valueBytesOfGroup.addAndGet(bytes) <= MAX_VALUE_BYTES) {
-        var unused = lookup.engine().stored(lookup.key());
+        var _ = lookup.engine().stored(lookup.key());
       }
     }
   }

@@ -290,7 +290,7 @@ public final class GroupState implements AutoCloseable {
     while (!closed && !isCurrentBetweenEntries()) {
       long index = shardSet.index() + 1;
       LogTail.Entry entry = log.entry(index);
-      var unused = apply(entry.content(), new Position(entry.term(), index), 0, true);
+      var _ = apply(entry.content(), new Position(entry.term(), index), 0, true);
     }
   }
 
@@ -329,7 +329,7 @@ public final class GroupState implements AutoCloseable {
       }
       earlyChildren.put(parent, child);
     }
-    long unused = catchUp(child.shardId(), from);
+    long _ = catchUp(child.shardId(), from);
   }
 
   /** Never waits. */

@@ -195,7 +195,7 @@ final class Replays {
         break;
       }
       readAhead.before(entry.content(), index, shardSet, appliedIndex);
-      var unused =
+      var _ =
           applier(shardSet, () -> from, true)
               .apply(entry.content(), new Position(entry.term(), index), 0);
       entries++;

@@ -176,7 +176,7 @@ public final class Snapshots {
   /** No snapshot reaches this log index before the flush has ended, however it ends. */
   void keepLog(long index, CompletableFuture<?> flush) {
     dropping.add(index);
-    var unused = flush.whenComplete((done, failure) -> dropping.remove(index));
+    var _ = flush.whenComplete((done, failure) -> dropping.remove(index));
   }
 
   /** Whether such a flush keeps the snapshot before a log index. */
@@ -278,7 +278,7 @@ public final class Snapshots {
   void flushOverdue() {
     for (ReplicaStore store : overdue()) {
       flushing.add(store.shardId());
-      var unused =
+      var _ =
           store.flushes().flush().whenComplete((done, failure) -> flushing.remove(store.shardId()));
     }
   }

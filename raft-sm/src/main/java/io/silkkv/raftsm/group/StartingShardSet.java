@@ -72,7 +72,7 @@ public record StartingShardSet(
       ReplicaStore store = stores.get(listed.shardId());
       if (alone && !store.reaches(listed.last().index())) {
         store.steps().share(new ShardStep(-1, listed.last().term(), listed.last().index()));
-        LogPosition unused = store.flushes().flush().join();
+        LogPosition _ = store.flushes().flush().join();
       }
     }
     files.write(shardSet);

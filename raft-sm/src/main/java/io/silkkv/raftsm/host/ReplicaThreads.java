@@ -71,14 +71,14 @@ public final class ReplicaThreads implements AutoCloseable {
     if (timer.isShutdown()) {
       throw new RejectedExecutionException("the replicas have stopped");
     }
-    var unused = timer.schedule(task, micros, TimeUnit.MICROSECONDS);
+    var _ = timer.schedule(task, micros, TimeUnit.MICROSECONDS);
   }
 
   /** Runs tasks that may block after a delay, unless the node stops first. */
   public Executor later(Duration delay) {
     Executor pool = of(Work.CHECKPOINT_INSTALL);
     return task -> {
-      var unused = timer.schedule(() -> pool.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = timer.schedule(() -> pool.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     };
   }
 
@@ -88,7 +88,7 @@ public final class ReplicaThreads implements AutoCloseable {
     pools.values().forEach(ExecutorService::shutdownNow);
     try {
       for (ExecutorService pool : pools.values()) {
-        boolean unused = pool.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+        boolean _ = pool.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -166,7 +166,7 @@ public final class Preparations implements AutoCloseable {
 
     void start() {
       long began = nanoTime.getAsLong();
-      var unused =
+      var _ =
           work.start()
               .whenComplete((done, failure) -> {
                 if (failure != null) {
@@ -214,7 +214,7 @@ public final class Preparations implements AutoCloseable {
       if (betweenAttempts) {
         work.close();
       } else {
-        var unused = deadline.thenRun(work::close);
+        var _ = deadline.thenRun(work::close);
       }
     }
 
@@ -238,7 +238,7 @@ public final class Preparations implements AutoCloseable {
     }
 
     private void askAgainAfter(CompletableFuture<?> step) {
-      var unused = step.whenComplete((done, failure) -> askAgain.run());
+      var _ = step.whenComplete((done, failure) -> askAgain.run());
     }
   }
 

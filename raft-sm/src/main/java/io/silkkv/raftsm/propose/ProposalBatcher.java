@@ -156,8 +156,7 @@ public final class ProposalBatcher implements AutoCloseable {
     }
     if (identity != null && !queued.future.isDone()) {
       inFlight.put(identity, queued);
-      var unused =
-          queued.future.whenComplete((result, failure) -> inFlight.remove(identity, queued));
+      var _ = queued.future.whenComplete((result, failure) -> inFlight.remove(identity, queued));
     }
     return queued.future;
   }

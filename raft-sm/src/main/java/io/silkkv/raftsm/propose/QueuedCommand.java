@@ -92,7 +92,7 @@ final class QueuedCommand {
   /** For a caller whose giving up can no longer keep its command out of a log. */
   static void claimInAnyCase(@Nullable Caller caller) {
     if (caller != null) {
-      boolean unused = caller.claim();
+      boolean _ = caller.claim();
     }
   }
 }

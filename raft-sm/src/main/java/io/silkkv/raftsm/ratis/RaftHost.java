@@ -295,7 +295,7 @@ public final class RaftHost implements AutoCloseable {
 
   private int groupCount() {
     int count = 0;
-    for (RaftGroupId unused : server.getGroupIds()) {
+    for (RaftGroupId _ : server.getGroupIds()) {
       count++;
     }
     return count;
@@ -351,7 +351,7 @@ public final class RaftHost implements AutoCloseable {
     everyTick("looking for silent peers", this::reconnect);
 
     // Ends with the executor; poll() keeps its failures to itself.
-    var unused =
+    var _ =
         watcher.scheduleWithFixedDelay(
             this::poll, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
   }

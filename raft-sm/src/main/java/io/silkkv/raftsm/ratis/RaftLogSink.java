@@ -65,7 +65,7 @@ public final class RaftLogSink implements ProposalSink {
             .setType(RaftClientRequest.writeRequestType())
             .build();
     try {
-      CompletableFuture<RaftClientReply> unused =
+      CompletableFuture<RaftClientReply> _ =
           log.submitClientRequestAsync(request)
               .whenComplete((reply, failure) -> ended(proposal, reply, failure));
     } catch (IOException | RuntimeException failure) {

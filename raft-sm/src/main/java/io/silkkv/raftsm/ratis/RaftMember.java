@@ -193,7 +193,7 @@ public final class RaftMember implements GroupMember {
     CompletableFuture<Void> change =
         submit(division, request).whenComplete((done, failure) -> changes.decrementAndGet());
     CompletableFuture<Void> cancellable = change.copy();
-    var unused = cancellable.whenComplete((done, failure) -> abandon(division, change));
+    var _ = cancellable.whenComplete((done, failure) -> abandon(division, change));
     return cancellable;
   }
 
@@ -215,7 +215,7 @@ public final class RaftMember implements GroupMember {
 
   private void stepDown(RaftServer.Division division) {
     try {
-      var unused = division.getRaftServer().transferLeadershipAsync(transferTo(division, null));
+      var _ = division.getRaftServer().transferLeadershipAsync(transferTo(division, null));
     } catch (IOException failure) {
       LOG.info("group {}: its leader cannot step down yet", number(), failure);
     }
@@ -313,7 +313,7 @@ public final class RaftMember implements GroupMember {
       return;
     }
     try {
-      RaftClientReply unused =
+      RaftClientReply _ =
           division
               .getRaftServer()
               .leaderElectionManagement(

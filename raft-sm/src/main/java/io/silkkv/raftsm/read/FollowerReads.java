@@ -229,7 +229,7 @@ public final class FollowerReads {
   }
 
   private void ask(Round round, Supplier<CompletableFuture<Long>> leader) {
-    var unused =
+    var _ =
         leader
             .get()
             .whenComplete((index, failure) -> {

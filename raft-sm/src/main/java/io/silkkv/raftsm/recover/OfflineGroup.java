@@ -111,7 +111,7 @@ final class OfflineGroup implements GroupListener, LogTail {
           break;
         }
         offer(entry.content());
-        var unused = state.apply(entry.content(), at, 0, true);
+        var _ = state.apply(entry.content(), at, 0, true);
       }
       ranges.learn(entry.content());
       if (entry.content() instanceof LogEntry.Commands commands) {

@@ -154,10 +154,10 @@ public final class Salvage {
   private static void flush(ReplicaStore store, @Nullable StorageEngine engine) {
 
     if (store.reaches(0)) {
-      LogPosition unused = store.flushes().flush().join();
+      LogPosition _ = store.flushes().flush().join();
     } else if (engine != null && engine.applied().isAfter(engine.flushed())) {
       // A condition hit a corrupt block. The data before it is intact, but the sessions are not.
-      LogPosition unused = engine.rotate(engine.attachment()).join();
+      LogPosition _ = engine.rotate(engine.attachment()).join();
     }
   }
 
@@ -242,7 +242,7 @@ public final class Salvage {
           parts, target, new LogPosition(start.term(), start.index() - 1, sequence - 1), sessions);
       try (StorageEngine engine = open(target, new Unheard())) {
         engine.write(new WriteBatch().put(mapKey, Slice.wrap(map.toProto().toByteArray())), start);
-        LogPosition unused = engine.rotate(sessions).join();
+        LogPosition _ = engine.rotate(sessions).join();
       }
     } else {
       merge(parts, target, start, sessions);

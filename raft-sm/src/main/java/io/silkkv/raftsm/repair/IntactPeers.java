@@ -40,7 +40,7 @@ public final class IntactPeers {
   /** Asks again, unless an answer is outstanding. Never waits. */
   void refresh() {
     if (asking.compareAndSet(false, true)) {
-      var unused = askVoters().whenComplete((answers, failure) -> asking.set(false));
+      var _ = askVoters().whenComplete((answers, failure) -> asking.set(false));
     }
   }
 

@@ -55,7 +55,7 @@ public final class Learners {
               "group " + group + ": another change of its members is under way"));
     }
     Map<String, Long> followed = new ConcurrentHashMap<>();
-    var unused =
+    var _ =
         askAll(peers, (peer, said) -> followed.put(peer, said.followedIndex()))
             .whenComplete((done, silent) -> begin(next, expected, voters, followed));
     return next.change();
@@ -90,7 +90,7 @@ public final class Learners {
       return;
     }
     Set<String> intact = ConcurrentHashMap.newKeySet();
-    var unused =
+    var _ =
         askAll(
                 now.peers(),
                 (peer, said) -> {

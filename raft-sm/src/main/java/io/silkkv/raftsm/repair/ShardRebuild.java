@@ -122,7 +122,7 @@ final class ShardRebuild {
   /** Returns the keys that the peer cannot read either. If there are none, the store is intact. */
   private List<RebuildRange> patchFrom(String peer) throws IOException, InterruptedException {
     // This fails soon for a dead peer, for whose timeout the shard must not be paused.
-    var unused = copies.progress(state.shardSet().group(), peer).join();
+    var _ = copies.progress(state.shardSet().group(), peer).join();
     boolean aligns =
         store.health().isHalted()
             || (!member.leads() && state.shardSet().served(store.shardId()) != null);
@@ -177,7 +177,7 @@ final class ShardRebuild {
         && store.flushed().index() < index
         && index <= store.applied().index()) {
       store.rebuilds().reopen(this::isReplayable);
-      long unused = state.catchUp(store.shardId(), state.snapshots().durable());
+      long _ = state.catchUp(store.shardId(), state.snapshots().durable());
     }
     store.steps().awaitPause(LAG);
   }

@@ -31,8 +31,7 @@ public final class PeriodicTask implements Runnable {
 
   /** Runs it until the timer ends, first after a delay, and with a pause between two runs. */
   public void repeat(ScheduledExecutorService timer, long delayMillis, long pauseMillis) {
-    var unused =
-        timer.scheduleWithFixedDelay(this, delayMillis, pauseMillis, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(this, delayMillis, pauseMillis, TimeUnit.MILLISECONDS);
   }
 
   /** Runs it until the timer ends, after pauses whose length is asked for each time. */
@@ -43,7 +42,7 @@ public final class PeriodicTask implements Runnable {
           repeat(timer, pauseMillis);
         };
     try {
-      var unused = timer.schedule(next, pauseMillis.getAsLong(), TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(next, pauseMillis.getAsLong(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException ended) {
       LOG.debug("{} ends with its timer", name);
     }

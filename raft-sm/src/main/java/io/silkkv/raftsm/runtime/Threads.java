@@ -129,14 +129,14 @@ public final class Threads {
             work.completeExceptionally(
                 new TimeoutException("no answer in " + limit.toMillis() + " ms"));
     Future<?> alarm = timer.schedule(giveUp, limit.toNanos(), TimeUnit.NANOSECONDS);
-    var unused = work.whenComplete((result, failure) -> alarm.cancel(false));
+    var _ = work.whenComplete((result, failure) -> alarm.cancel(false));
     return work;
   }
 
   /** Lets a write end before the data directory is unlocked, unless the disk hangs. */
   public static void awaitEnd(ExecutorService stopping) {
     try {
-      boolean unused = stopping.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+      boolean _ = stopping.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -138,7 +138,7 @@ public final class ShardStores implements AutoCloseable {
     /** Offers an early child an ingest of its parent. It stays behind if the table is missing. */
     public void mirrorIngest(LogEntry.Ingestion entry, ReplicaStore child, ShardStep step) {
       Path file = staged.use(entry.ingest(), child, step.index());
-      var unused = child.ingests().apply(entry, file, () -> false, step.mirror());
+      var _ = child.ingests().apply(entry, file, () -> false, step.mirror());
     }
 
     private boolean giveUp(LogEntry.Ingestion entry, long logIndex) {

@@ -173,7 +173,7 @@ final class StoreEngine implements AutoCloseable {
 
     void awaitFlush() {
       try {
-        LogPosition unused = store.flushes().rotate(Objects.requireNonNull(open)).join();
+        LogPosition _ = store.flushes().rotate(Objects.requireNonNull(open)).join();
       } catch (CompletionException failure) {
         throw failure.getCause() instanceof EngineException cause ? cause : failure;
       }
@@ -190,7 +190,7 @@ final class StoreEngine implements AutoCloseable {
       before.applier().close();
       store.showAgain();
       use(before.engine(), ShardState.decode(state, setup.sessions()));
-      var unused = store.flushes().rotate(Objects.requireNonNull(open));
+      var _ = store.flushes().rotate(Objects.requireNonNull(open));
     }
 
     /** Opens and closes another engine, which reports damage to this store. */
@@ -234,7 +234,7 @@ final class StoreEngine implements AutoCloseable {
         swapIn(checkpoint);
       } catch (IOException | RuntimeException failure) {
         forget();
-        var unused = swap.delete();
+        var _ = swap.delete();
         throw failure;
       }
     }

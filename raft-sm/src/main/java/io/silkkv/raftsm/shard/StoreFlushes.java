@@ -82,7 +82,7 @@ public final class StoreFlushes {
         rotationWanted = false;
         if (now != null && !store.health().isHalted()) {
           // A flush that fails is reported through the callbacks.
-          CompletableFuture<LogPosition> unused = rotate(now);
+          CompletableFuture<LogPosition> _ = rotate(now);
         }
       } catch (CorruptionException cause) {
         store.health().halt(cause);

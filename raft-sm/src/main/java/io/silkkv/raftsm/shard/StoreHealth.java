@@ -38,7 +38,7 @@ public final class StoreHealth {
     Path directory = store.directories().engine();
     if (files.list(directory).contains(name)) {
       try {
-        String unused =
+        String _ =
             CheckedDigest.of(
                 files, directory.resolve(name), () -> store.engines().current() == null);
       } catch (CorruptionException cause) {

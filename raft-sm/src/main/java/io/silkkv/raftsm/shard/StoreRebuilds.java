@@ -92,7 +92,7 @@ public final class StoreRebuilds {
   private boolean wouldOpen(StoreEngine.Held held, StorageEngine engine) throws IOException {
     Path copy = swap.scratch(CheckpointSwap.FLAWED);
     try {
-      LogPosition unused = engine.checkpoint(copy);
+      LogPosition _ = engine.checkpoint(copy);
       held.tryOpening(copy);
       return true;
     } catch (CorruptionException e) {

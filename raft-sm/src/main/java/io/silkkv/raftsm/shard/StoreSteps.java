@@ -111,7 +111,7 @@ public final class StoreSteps {
 
   /** Takes a step that changes no data. */
   public void skip(ShardStep step) {
-    var unused = take(step, now -> skip(now, step));
+    var _ = take(step, now -> skip(now, step));
   }
 
   private static List<CommandResult> skip(Open now, ShardStep step) {
@@ -121,7 +121,7 @@ public final class StoreSteps {
 
   /** Takes the step from which on it is {@link ReplicaStore#shared}. */
   public void share(ShardStep step) {
-    var unused =
+    var _ =
         take(
             step,
             now -> {

@@ -142,7 +142,7 @@ public final class Locks {
     List<Held> found = new ArrayList<>();
     for (Access.Keys keys : access.keys()) {
       int from = found.size();
-      var unused =
+      var _ =
           anyInTheWay(
               keys,
               lock -> {

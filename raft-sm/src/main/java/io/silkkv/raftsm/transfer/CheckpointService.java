@@ -255,7 +255,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
       servedAt.put(shardId, environment.nanoTime().getAsLong());
     }
     // From here on opened() or the failure branch gives the place back, whatever happens.
-    CompletableFuture<OpenCheckpointResponse> unused =
+    CompletableFuture<OpenCheckpointResponse> _ =
         takeFor(request, source)
             .whenComplete((response, failure) -> {
               synchronized (this) {
@@ -352,7 +352,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
       return null;
     }
     try {
-      Path unused = pin.files().file(request.getName(), request.getOffset(), 0);
+      Path _ = pin.files().file(request.getName(), request.getOffset(), 0);
     } catch (IllegalArgumentException e) {
       observer.onError(
           status(Status.INVALID_ARGUMENT, "checkpoint " + pin.id() + ": " + e.getMessage()));

@@ -203,7 +203,7 @@ final class Fetch {
   }
 
   void suspect(long shardId, String name) {
-    var unused =
+    var _ =
         TransferGrpc.newFutureStub(channel)
             .withDeadlineAfter(options.stallLimit().toNanos(), TimeUnit.NANOSECONDS)
             .checkFile(CheckFileRequest.newBuilder().setShardId(shardId).setName(name).build());
@@ -454,7 +454,7 @@ final class Fetch {
   /** The pin would also end by itself. */
   private void release(FetchPlan plan) {
     try {
-      var unused =
+      var _ =
           TransferGrpc.newBlockingStub(channel)
               .withDeadlineAfter(RELEASE_SECONDS, TimeUnit.SECONDS)
               .releaseCheckpoint(

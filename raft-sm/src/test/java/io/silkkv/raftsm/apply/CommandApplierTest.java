@@ -214,7 +214,7 @@ class CommandApplierTest {
 
       if (random.nextInt(7) == 0) {
         restless.engine.flushAtOnce = random.nextBoolean();
-        CompletableFuture<LogPosition> unused = restless.store.flushes().flush();
+        CompletableFuture<LogPosition> _ = restless.store.flushes().flush();
       }
       if (random.nextInt(20) == 0) {
         // What was not flushed is gone and comes back from the log.
@@ -232,7 +232,7 @@ class CommandApplierTest {
   }
 
   private static byte[] flushedTable(Replica replica) {
-    CompletableFuture<LogPosition> unused = replica.store.flushes().flush();
+    CompletableFuture<LogPosition> _ = replica.store.flushes().flush();
     replica.engine.finishFlushes();
     return replica.engine.attachment();
   }

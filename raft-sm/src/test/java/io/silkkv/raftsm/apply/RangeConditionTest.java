@@ -157,7 +157,7 @@ class RangeConditionTest {
   @Test
   void oneThatEndsBeyondTheShardIsMoved() {
     Slice at = Slice.utf8("m");
-    var unused = applier.apply(new ShardEntry(0, 0, new Split(9, at, Z)), 1, index++);
+    var _ = applier.apply(new ShardEntry(0, 0, new Split(9, at, Z)), 1, index++);
 
     assertThat(apply(when(new NoneNewer(A, at, 0)))).isInstanceOf(Applied.class);
     assertThat(apply(when(new NoneNewer(A, KeyInterval.next(at), 0)))).isEqualTo(new Moved());
@@ -190,7 +190,7 @@ class RangeConditionTest {
   }
 
   private void flush() {
-    var unused = engine.rotate(state.encode()).join();
+    var _ = engine.rotate(state.encode()).join();
   }
 
   private static final class Deaf implements EngineListener {

@@ -223,7 +223,7 @@ class ReplicaSimulationTest {
     }
 
     byte[] sessions() throws Exception {
-      LogPosition unused = store.flushes().flush().get();
+      LogPosition _ = store.flushes().flush().get();
       return store.engine().attachment();
     }
   }
@@ -258,7 +258,7 @@ class ReplicaSimulationTest {
         }
         switch (random.nextInt(60)) {
           case 0, 1, 2, 3 -> {
-            CompletableFuture<LogPosition> unused = one.store.flushes().flush();
+            CompletableFuture<LogPosition> _ = one.store.flushes().flush();
           }
           case 4, 5 -> one.crash(random);
           case 6 -> {

@@ -114,7 +114,7 @@ class ReshapedCommitTest {
     prepare(attempt, session, batch, home);
     reshapeALittle();
     assertLocks(batch);
-    var unused = model.apply(new ShardEntry(0, 0, List.of(batch.when(List.of()))));
+    var _ = model.apply(new ShardEntry(0, 0, List.of(batch.when(List.of()))));
 
     // The first round is that of a coordinator that dies.
     for (int i = 0; i < 3; i++) {

@@ -177,7 +177,7 @@ class ShardSplitTest {
     CrashRecorder recorder = new CrashRecorder(disk, seeded, 1);
     try (Opened parent = new Opened(recorder.files(), PARENT)) {
       parent.replay();
-      var unused = recorder.take();
+      var _ = recorder.take();
       log.add(SPLIT);
       parent.replay();
       parent.store.flushes().flush().join();

@@ -591,7 +591,7 @@ class StepApplierTest {
 
     Shard split(String at) {
       Shard child = new Shard(state.encode());
-      var unused = applier.apply(new ShardEntry(0, 0, new Split(9, key(at), key("z"))), 1, ++index);
+      var _ = applier.apply(new ShardEntry(0, 0, new Split(9, key(at), key("z"))), 1, ++index);
       assertThat(child.applier.apply(ShardEntry.trim(0, 0, key(at)), 1, ++child.index))
           .singleElement()
           .isInstanceOf(Applied.class);

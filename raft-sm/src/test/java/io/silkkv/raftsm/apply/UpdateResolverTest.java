@@ -29,7 +29,7 @@ class UpdateResolverTest {
 
   private List<CommandResult> apply(Slice value, Command... commands) {
     Command put = Command.of(new WriteBatch().put(KEY, value));
-    var unused = store.steps().apply(new ShardEntry(0, 0, List.of(put)), Stores.step(1, 0));
+    var _ = store.steps().apply(new ShardEntry(0, 0, List.of(put)), Stores.step(1, 0));
     return store.steps().apply(new ShardEntry(0, 0, List.of(commands)), Stores.step(1, 1));
   }
 
@@ -95,7 +95,7 @@ class UpdateResolverTest {
             new FakeEngine(new FakeEngine.Disk(), null),
             ShardState.decode(new byte[0], SessionOptions.DEFAULT),
             ApplyMemory.ofThisProcess().intents().newShard());
-    var unused =
+    var _ =
         applier.apply(
             new ShardEntry(0, 0, List.of(Command.of(new WriteBatch().put(KEY, KEY)))), 1, 1);
 

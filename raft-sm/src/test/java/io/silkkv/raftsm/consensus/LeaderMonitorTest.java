@@ -89,7 +89,7 @@ class LeaderMonitorTest {
 
   @Test
   void nobodyCampaignsForSilenceAResetOrTheEndOfAnotherPeersStream() {
-    var unused = follower("n2", 2);
+    var _ = follower("n2", 2);
     follower("n2", 2).hungUp("n3");
     follower("newcomer", 2).hungUp("n1");
     LeaderMonitor reset = follower("n2", 2);

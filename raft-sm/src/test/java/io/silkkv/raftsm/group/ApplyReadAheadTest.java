@@ -251,7 +251,7 @@ class ApplyReadAheadTest {
               },
               readers);
       // Or the background might load the index for one replica, and a lookup for the other.
-      var unused = stores.find(SHARD).engine().stored(key(2 * KEYS - 1));
+      var _ = stores.find(SHARD).engine().stored(key(2 * KEYS - 1));
       reads.set(0);
     }
 
@@ -271,7 +271,7 @@ class ApplyReadAheadTest {
       try (EngineResources first = newResources();
           var filled = new ShardStores(Stores.setup(this, Stores.lsm(first)));
           GroupState state = Stores.solo(this, filled, SHARD)) {
-        var unused = state.apply(entry(commands), new Position(1, 0), 0, false);
+        var _ = state.apply(entry(commands), new Position(1, 0), 0, false);
         filled.find(SHARD).flushes().flush().join();
       }
     }

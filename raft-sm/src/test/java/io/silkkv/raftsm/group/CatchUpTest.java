@@ -55,8 +55,7 @@ class CatchUpTest {
             group, member, new ApplyLag(member), node, listener, () -> mayHoldLog, Runnable::run);
     history.split(10);
     history.put(1, 11, 21);
-    Position unused =
-        new GroupFetch(group, node, source -> true).run("leader", 0, true, () -> true);
+    Position _ = new GroupFetch(group, node, source -> true).run("leader", 0, true, () -> true);
   }
 
   @AfterEach

@@ -44,7 +44,7 @@ class GroupCrashTest {
       history.put(3, 15, 25);
       TestTable table = operation.equals("ingest") ? history.stage(2) : null;
       if (!operation.equals("found")) {
-        var unused = recorder.take();
+        var _ = recorder.take();
       }
       switch (operation) {
         case "split" -> history.split(10);

@@ -40,7 +40,7 @@ abstract class BatcherFixture {
 
   static void propose(ProposalBatcher to, String... keys) {
     for (String key : keys) {
-      var unused = to.propose(7, command(key, 10));
+      var _ = to.propose(7, command(key, 10));
     }
   }
 
@@ -54,7 +54,7 @@ abstract class BatcherFixture {
   }
 
   void fillSlots() {
-    var unused =
+    var _ =
         List.of(
             batcher.propose(7, command("slot0", 10)), batcher.propose(7, command("slot1", 1_000)));
     assertThat(log).hasSize(2);

@@ -59,7 +59,7 @@ class EntrySpacingTest {
         putsPerSecond,
         () -> {
           long sent = now;
-          var unused =
+          var _ =
               batcher
                   .propose(7, put)
                   .thenRun(() -> longestMillis.merge(group, (now - sent) / MILLI, Math::max));

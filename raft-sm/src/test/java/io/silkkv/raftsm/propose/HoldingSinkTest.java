@@ -53,7 +53,7 @@ class HoldingSinkTest extends BatcherFixture {
     append(slow, "a");
     first.end();
     append(slow, "b");
-    var unused = slow.hold(LIMIT);
+    var _ = slow.hold(LIMIT);
     tasks.remove().run();
     assertThat(log).isEmpty();
 

@@ -151,7 +151,7 @@ class LightLoadTest extends BatcherFixture {
     propose(through, "1", "2", "3");
     PartSpan span = new PartSpan(Slice.utf8("a"), Slice.utf8("a"));
     for (int part = 0; part < 2; part++) {
-      var unused =
+      var _ =
           through.propose(
               7,
               command("part", 1)
@@ -167,7 +167,7 @@ class LightLoadTest extends BatcherFixture {
   }
 
   private static void commit(ProposalBatcher through, String name) {
-    var unused =
+    var _ =
         through.propose(
             7,
             command(name, 1).as(new TransactionStep.Commit(ATTEMPT, Slice.utf8(name), List.of())));

@@ -57,7 +57,7 @@ public class ProposalBatcherBenchmark {
           new ProposalThreads(drains, this::after, System::nanoTime, () -> 0));
 
   private void after(int micros, Runnable task) {
-    var unused = timer.schedule(task, micros, TimeUnit.MICROSECONDS);
+    var _ = timer.schedule(task, micros, TimeUnit.MICROSECONDS);
   }
 
   private void append(Proposal proposal) {

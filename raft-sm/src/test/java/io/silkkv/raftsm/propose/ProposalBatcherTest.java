@@ -78,7 +78,7 @@ class ProposalBatcherTest extends BatcherFixture {
   @Test
   void anEntryIsClosedBeforeItGetsTooLargeAndALargerCommandTravelsAlone() {
     fillSlots();
-    var unused =
+    var _ =
         List.of(
             batcher.propose(7, command("a", 400)),
             batcher.propose(7, command("b", 400)),
@@ -159,7 +159,7 @@ class ProposalBatcherTest extends BatcherFixture {
 
   @Test
   void aRetryAfterTheEndIsACommandAgain() {
-    var unused = batcher.propose(7, numbered(1, "a"));
+    var _ = batcher.propose(7, numbered(1, "a"));
     log.remove().fail(ProposalException.of(Reason.NOT_LEADER, "somebody else leads"));
 
     assertThat(batcher.propose(7, numbered(1, "a"))).isNotDone();
@@ -264,7 +264,7 @@ class ProposalBatcherTest extends BatcherFixture {
 
   @Test
   void theBytesOfAnEntryAreItsCommandsAndItsTime() {
-    var unused = batcher.propose(7, command("a", 10));
+    var _ = batcher.propose(7, command("a", 10));
     Proposal proposal = log.remove();
     ShardEntry decoded = Entries.decode(proposal.bytes());
     assertThat(decoded.leaderMillis())
@@ -304,7 +304,7 @@ class ProposalBatcherTest extends BatcherFixture {
     ProposalBatcher early =
         new ProposalBatcher(
             7, OPTIONS, shardId -> null, log::add, () -> Instant.ofEpochMilli(-5), now());
-    var unused = early.propose(7, command("a", 10));
+    var _ = early.propose(7, command("a", 10));
     assertThat(Entries.decode(log.remove().bytes()).leaderMillis()).isZero();
   }
 
@@ -348,7 +348,7 @@ class ProposalBatcherTest extends BatcherFixture {
             new ProposalThreads(
                 pool,
                 (micros, task) -> {
-                  var unused = scheduled.schedule(task, micros, TimeUnit.MICROSECONDS);
+                  var _ = scheduled.schedule(task, micros, TimeUnit.MICROSECONDS);
                 },
                 System::nanoTime,
                 () -> 0));

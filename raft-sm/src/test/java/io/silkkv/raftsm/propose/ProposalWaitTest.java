@@ -75,7 +75,7 @@ class ProposalWaitTest extends BatcherFixture {
     ProposalBatcher waiting = batcher(WAITING, log::add);
     propose(waiting, "a", "b");
     complete(log.remove(), 1);
-    var unused = waiting.propose(7, command("big", 1_100));
+    var _ = waiting.propose(7, command("big", 1_100));
 
     assertThat(keys(log)).containsExactly(List.of("b"), List.of("big"));
   }
@@ -123,7 +123,7 @@ class ProposalWaitTest extends BatcherFixture {
     timer.remove().run();
     complete(log.remove(), 2);
     propose(waiting, "waits for up to 500 us");
-    var unused = waiting.propose(7, command("fills an entry", 5_000));
+    var _ = waiting.propose(7, command("fills an entry", 5_000));
     propose(waiting, "waits for up to 125 us");
     drainLog();
     long since = nanos;
@@ -163,7 +163,7 @@ class ProposalWaitTest extends BatcherFixture {
   void smallCommandsDoNotWaitForLargeOnesAndMeetOneOfThemAtMost() {
     ProposalBatcher lanes = batcher(LANES, log::add);
     for (int i = 0; i < 3; i++) {
-      var unused = lanes.propose(7, command("large" + i, 900));
+      var _ = lanes.propose(7, command("large" + i, 900));
     }
     propose(lanes, "a", "b");
 

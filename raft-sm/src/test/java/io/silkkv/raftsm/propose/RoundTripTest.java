@@ -61,7 +61,7 @@ class RoundTripTest {
 
     void put(int bytes, Runnable then) {
       long start = now;
-      var unused =
+      var _ =
           batcher
               .propose(7, BatcherFixture.command("k", bytes))
               .thenRun(() -> {

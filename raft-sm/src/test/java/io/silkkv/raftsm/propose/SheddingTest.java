@@ -50,7 +50,7 @@ class SheddingTest extends BatcherFixture {
     for (int i = 0; i < commands; i++) {
       Caller caller = new TestCaller(sender, nanos, timeout);
       long sent = nanos;
-      var unused =
+      var _ =
           propose(command("k", 1_000), caller)
               .whenComplete((result, failure) -> {
                 if (failure instanceof ProposalException shed) {
@@ -76,7 +76,7 @@ class SheddingTest extends BatcherFixture {
   }
 
   private void occupyLog() {
-    var unused = slow.propose(7, command("first", 10));
+    var _ = slow.propose(7, command("first", 10));
   }
 
   private static Command numbered(String key) {
@@ -92,7 +92,7 @@ class SheddingTest extends BatcherFixture {
     TestCaller leaving = caller(Duration.ofMinutes(1));
     CompletableFuture<CommandResult> expired = propose(command("expired", 10), caller(TIMEOUT));
     CompletableFuture<CommandResult> abandoned = propose(command("abandoned", 10), leaving);
-    var unused = propose(command("patient", 10), caller(Duration.ofMinutes(1)));
+    var _ = propose(command("patient", 10), caller(Duration.ofMinutes(1)));
     assertThat(leaving.withdraw()).isTrue();
     nanos += TIMEOUT.toNanos();
 
@@ -123,7 +123,7 @@ class SheddingTest extends BatcherFixture {
     TestCaller late = caller(TIMEOUT);
     nanos += TIMEOUT.toNanos() * 3 / 4;
 
-    var unused = propose(command("late", 10), late);
+    var _ = propose(command("late", 10), late);
 
     assertThat(keys(log)).containsExactly(List.of("late"));
   }
@@ -132,7 +132,7 @@ class SheddingTest extends BatcherFixture {
   void aRetryKeepsItsCommandAliveAndTakesTheCertaintyFromBothAttempts() {
     occupyLog();
     TestCaller first = caller(TIMEOUT);
-    var unused = propose(numbered("k"), first);
+    var _ = propose(numbered("k"), first);
     nanos += TIMEOUT.toNanos() - 1;
     TestCaller retry = caller(Duration.ofSeconds(10));
     CompletableFuture<CommandResult> outcome = propose(numbered("k"), retry);
@@ -148,7 +148,7 @@ class SheddingTest extends BatcherFixture {
 
   @Test
   void aRetryOfALoggedCommandIsNotShed() {
-    var unused = propose(numbered("k"), caller(TIMEOUT));
+    var _ = propose(numbered("k"), caller(TIMEOUT));
     TestCaller hasty = new TestCaller("a", nanos - 1, Duration.ofNanos(1));
 
     assertThat(propose(numbered("k"), hasty)).isNotDone();

@@ -121,7 +121,7 @@ class ThrottleTest {
 
   @Test
   void aValueOfFiveSecondsStopsNoWritesOfATenthOfASecond() {
-    var unused = batcher.propose(1, BatcherFixture.command("k", 1_000_000));
+    var _ = batcher.propose(1, BatcherFixture.command("k", 1_000_000));
     Writer medium = new Writer(1, 20_000).offer(4 * RATE);
 
     run(SECONDS);
@@ -278,7 +278,7 @@ class ThrottleTest {
 
     private void send() {
       long began = now;
-      var unused =
+      var _ =
           batcher
               .propose(
                   shardId,

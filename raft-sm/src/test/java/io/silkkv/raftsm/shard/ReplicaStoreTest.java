@@ -201,7 +201,7 @@ class ReplicaStoreTest {
     FakeEngine source = new FakeEngine(received, engineListener);
     source.write(
         new WriteBatch().put(Slice.utf8("new"), Slice.utf8("v")), new LogPosition(4, 50, 1));
-    CompletableFuture<LogPosition> unused =
+    CompletableFuture<LogPosition> _ =
         source.rotate(new SessionTable(SessionOptions.DEFAULT).encode());
 
     disk = received;

@@ -118,7 +118,7 @@ class StagedTablesTest {
         .isInstanceOf(StagedTables.FullException.class);
     space = Long.MAX_VALUE;
     while (staged.bytes() < StagedTables.MAX_BYTES) {
-      var unused = staged.begin(table.id(), large, Limits.DEFAULT);
+      var _ = staged.begin(table.id(), large, Limits.DEFAULT);
     }
     assertThatThrownBy(() -> table.stage(staged)).isInstanceOf(StagedTables.FullException.class);
 

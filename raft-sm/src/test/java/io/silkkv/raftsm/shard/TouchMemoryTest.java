@@ -83,7 +83,7 @@ class TouchMemoryTest {
   private static List<CommandResult> touch(ReplicaStore store, int keys) {
     List<CommandResult> votes = new ArrayList<>();
     for (int i = 1; i <= keys; i++) {
-      var unused = apply(store, write(new Update.PutFor(key(i), VALUE, 50)));
+      var _ = apply(store, write(new Update.PutFor(key(i), VALUE, 50)));
       var step =
           new Prepare(
               new TransactionAttempt(1, i, 0),
@@ -94,7 +94,7 @@ class TouchMemoryTest {
               Prepare.Mode.CAPPED);
       votes.add(apply(store, write(new Update.Touch(key(i), 900)).as(step)));
     }
-    var unused = apply(store, write().at(new TimeStamp(1, 0, 100)));
+    var _ = apply(store, write().at(new TimeStamp(1, 0, 100)));
     return votes;
   }
 

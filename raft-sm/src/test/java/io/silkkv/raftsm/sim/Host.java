@@ -175,7 +175,7 @@ public final class Host implements Platform {
     run(task, true);
     occupied = false;
     // Code that was interrupted sets the flag again, and all hosts share this thread.
-    boolean unused = Thread.interrupted();
+    boolean _ = Thread.interrupted();
   }
 
   /** Whether the task that runs is one that may block. */

@@ -65,7 +65,7 @@ public final class ModelConsensus implements Consensus {
     }
     host.world().raftPorts().put(host.name(), this);
     everyTick("the groups", () -> List.copyOf(groups.values()).forEach(ModelGroup::tick));
-    var unused =
+    var _ =
         ticker.scheduleWithFixedDelay(
             () -> tasks.forEach(PeriodicTask::run),
             TICK_MILLIS,
@@ -138,7 +138,7 @@ public final class ModelConsensus implements Consensus {
         && !incarnation.excludes(peerId)
         && peer.options.peerId().equals(peerId)
         && !host.world().isRaftCut(host, peer.host)) {
-      boolean unused =
+      boolean _ =
           host.world()
               .send(
                   host,
@@ -168,9 +168,9 @@ public final class ModelConsensus implements Consensus {
     Runnable delivery =
         () -> {
           BitSet affirmed = peer.affirm(questions);
-          boolean unused = world.send(peer.host, host, () -> answer.complete(affirmed));
+          boolean _ = world.send(peer.host, host, () -> answer.complete(affirmed));
         };
-    boolean unused = world.send(host, peer.host, delivery);
+    boolean _ = world.send(host, peer.host, delivery);
     world.after(STREAM_SILENCE, () -> host.run(() -> answer.complete(new BitSet())));
     return answer;
   }

@@ -183,7 +183,7 @@ final class ModelGroup
 
   /** Sends an answer back. */
   void reply(ModelGroup asker, Runnable delivery) {
-    boolean unused = world.send(node.host, asker.node.host, delivery);
+    boolean _ = world.send(node.host, asker.node.host, delivery);
   }
 
   void tick() {
@@ -503,7 +503,7 @@ final class ModelGroup
   Answer take(Append append) {
     startIfListed(append);
     long bytes = append.bytes();
-    boolean unused = install();
+    boolean _ = install();
     if (download != null || (bytes > 0 && !(canSync() && node.diskTakes(bytes)))) {
       return answer(Answer.Kind.BUSY, append.previous().index() + 1);
     }

@@ -281,7 +281,7 @@ final class ModelLeader {
       learner.next = learner.isNew ? learner.next : index + 1;
       send(learner);
     }
-    var unused =
+    var _ =
         cancellable.whenComplete((done, failure) -> {
           // Only the end of the term stops Ratis from waiting for a learner.
           if (!ended && next.equals(staged)) {

@@ -91,7 +91,7 @@ class SimulatedExecutor extends AbstractExecutorService implements ScheduledExec
     Runnable again =
         () -> {
           task.run();
-          var unused = scheduleWithFixedDelay(task, pause, pause, unit);
+          var _ = scheduleWithFixedDelay(task, pause, pause, unit);
         };
     return schedule(again, first, unit);
   }

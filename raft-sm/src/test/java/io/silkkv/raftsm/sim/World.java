@@ -119,7 +119,7 @@ public final class World {
   }
 
   public void run(Duration time) {
-    boolean unused = runUntil(() -> false, time);
+    boolean _ = runUntil(() -> false, time);
   }
 
   /** Delivers a message after a latency; false when the link drops it. */

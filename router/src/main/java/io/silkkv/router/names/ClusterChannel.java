@@ -203,7 +203,7 @@ public final class ClusterChannel extends ManagedChannel {
     @Override
     public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier call) {
       Connection connection = Objects.requireNonNull(request.getTransportAttrs().get(CONNECTION));
-      var unused =
+      var _ =
           connection
               .check(next -> queries.run(() -> ask(connection, next)))
               .whenComplete((same, failure) -> {

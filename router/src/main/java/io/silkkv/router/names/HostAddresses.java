@@ -96,7 +96,7 @@ public final class HostAddresses {
 
   private synchronized boolean isFirstToWait(String host, Listener listener) {
     boolean first = !waiting.containsKey(host);
-    waiting.computeIfAbsent(host, unused -> new LinkedHashSet<>()).add(listener);
+    waiting.computeIfAbsent(host, _ -> new LinkedHashSet<>()).add(listener);
     return first;
   }
 

@@ -129,7 +129,7 @@ public final class NodeResolver extends NameResolverProvider {
     }
 
     private void later(Runnable task) {
-      var unused =
+      var _ =
           args.getScheduledExecutorService()
               .schedule(task, HostAddresses.FALLBACK_MILLIS, TimeUnit.MILLISECONDS);
     }

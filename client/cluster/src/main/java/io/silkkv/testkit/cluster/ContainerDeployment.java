@@ -213,7 +213,7 @@ final class ContainerDeployment implements Deployment {
     } else {
       container(node).joinPeers();
     }
-    var unused = partitioned ? cutOff.add(node) : cutOff.remove(node);
+    var _ = partitioned ? cutOff.add(node) : cutOff.remove(node);
   }
 
   @Override

@@ -55,7 +55,7 @@ record PeerNetwork(Network network, int subnet) {
                     .withIpam(new Ipam().withConfig(new Ipam.Config().withSubnet(range))))
             .build();
     // Testcontainers creates it when it is first asked for its id.
-    String unused = network.getId();
+    String _ = network.getId();
     return network;
   }
 

@@ -17,8 +17,7 @@ final class Polls {
   private Polls() {}
 
   static void until(BooleanSupplier done, Duration limit, Supplier<String> problem) {
-    var unused =
-        find(() -> Optional.of(done).filter(BooleanSupplier::getAsBoolean), limit, problem);
+    var _ = find(() -> Optional.of(done).filter(BooleanSupplier::getAsBoolean), limit, problem);
   }
 
   /**

@@ -58,14 +58,14 @@ public final class SilkKvCluster extends FaultyCluster implements Startable {
    * in one more container of the same image.
    */
   public SilkKvCluster withLinkFaults() {
-    var unused = blueprint();
+    var _ = blueprint();
     options = new ContainerDeployment.Options(options.image(), options.customizer(), true);
     return this;
   }
 
   /** Changes each node's container before it starts, for example its network or its environment. */
   public SilkKvCluster withContainers(BiConsumer<String, GenericContainer<?>> change) {
-    var unused = blueprint();
+    var _ = blueprint();
     options =
         new ContainerDeployment.Options(
             options.image(), options.customizer().andThen(change), options.relayed());

@@ -30,7 +30,7 @@ class PeerNetworkTest {
   @Test
   void withNoAddressesLeftItSaysWhatToRemove() {
     for (int cluster = 0; cluster < 16; cluster++) {
-      var unused = PeerNetwork.inFirstFreeSubnet(this::create);
+      var _ = PeerNetwork.inFirstFreeSubnet(this::create);
     }
     assertThatThrownBy(() -> PeerNetwork.inFirstFreeSubnet(this::create))
         .hasMessageContaining("silkkv-peers-*");

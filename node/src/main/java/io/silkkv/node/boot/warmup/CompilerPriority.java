@@ -53,7 +53,7 @@ public final class CompilerPriority {
    * @param idleCpu a clock of the machine's idle time, in nanoseconds
    */
   public static void start(ControlLoop loop, LongSupplier idleCpu) {
-    var unused =
+    var _ =
         LinuxCompilers.areAllowed()
             .thenAcceptAsync(
                 allowed -> {

@@ -55,7 +55,7 @@ public final class Quorums implements BooleanSupplier {
       return true;
     }
     if (last.isDone() && nanoTime.getAsLong() - askedAt >= PERIOD_NANOS) {
-      var unused = ask();
+      var _ = ask();
     }
     return false;
   }

@@ -80,7 +80,7 @@ final class WarmUpCluster implements AutoCloseable {
                     () -> {
                       WarmUp.Started node = starter.start(config, new FaultHandler(exitCode -> {}));
                       nodes.add(node);
-                      var unused = node.ready().thenRun(ready::countDown);
+                      var _ = node.ready().thenRun(ready::countDown);
                     },
                     starts))
             .toList();

@@ -134,7 +134,7 @@ public final class FirstStart {
 
   private void round() {
     Map<String, CompletableFuture<Introduction>> asked = introduceToAll();
-    var unused =
+    var _ =
         all(asked.values())
             .thenRunAsync(
                 () -> {
@@ -307,8 +307,7 @@ public final class FirstStart {
         identity.clusterId(),
         identity.peerId());
     // The other founders need not wait until this one has started, and answers again.
-    var unused =
-        all(introduceToAll().values()).thenRun(() -> settled.complete(identity.clusterId()));
+    var _ = all(introduceToAll().values()).thenRun(() -> settled.complete(identity.clusterId()));
   }
 
   private void store(IncarnationFile next) throws IOException {

@@ -86,7 +86,7 @@ public final class FirstStartEndpoint implements ServerInterceptor, AutoCloseabl
             other, id -> machine.connect(own.getNodesOrThrow(id), Addressee.naming(id)));
     channel.resetConnectBackoff();
     CompletableFuture<Introduction> met = new CompletableFuture<>();
-    var unused =
+    var _ =
         PeerClient.meet(other, channel, own)
             .whenComplete((answer, failure) -> {
               if (failure == null && answer.getNodeId().equals(other)) {

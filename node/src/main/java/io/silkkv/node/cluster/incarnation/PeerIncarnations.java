@@ -73,7 +73,7 @@ public final class PeerIncarnations implements IncarnationCheck {
 
   /** A member that has lost its disk must learn that its cluster exists, whatever it lists. */
   private CompletableFuture<Boolean> claim(NodeInfo silent) {
-    var unused = peers.meet(silent.nodeId(), Introductions.of(nodeId, maps));
+    var _ = peers.meet(silent.nodeId(), Introductions.of(nodeId, maps));
     return completedFuture(false);
   }
 

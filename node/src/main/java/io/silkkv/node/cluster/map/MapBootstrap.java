@@ -87,7 +87,7 @@ public final class MapBootstrap {
 
   /** Reads the map now, or after the read that is under way: somebody seems to know a newer one. */
   public void refreshSoon() {
-    var unused = follower.refresh();
+    var _ = follower.refresh();
   }
 
   private CompletableFuture<Void> read() {

@@ -81,7 +81,7 @@ public final class MetaFollower {
     lastReadNanos = now;
     CompletableFuture<Void> waiting =
         Objects.requireNonNullElseGet(wanted.getAndSet(null), CompletableFuture::new);
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(read)
             .thenCompose(Supplier::get)
             .whenCompleteAsync((done, failure) -> ended(waiting, failure), loop::execute);

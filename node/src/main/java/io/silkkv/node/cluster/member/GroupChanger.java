@@ -101,7 +101,7 @@ public final class GroupChanger {
 
   private void begin(LocalGroup group) {
     long term = group.state().term();
-    var unused =
+    var _ =
         readMap
             .get()
             .thenCompose(found -> follow(group, term, parse(found.orElseThrow())))

@@ -63,7 +63,7 @@ public final class Joiner {
     if (!maps.readSinceStart() || !due || !busy.compareAndSet(false, true)) {
       return;
     }
-    var unused =
+    var _ =
         join()
             .whenComplete((done, failure) -> {
               Throwable cause =
@@ -83,7 +83,7 @@ public final class Joiner {
   private CompletableFuture<Boolean> join() {
     try {
       // A forgotten node does not even ask, so it learns why also without a meta leader.
-      ShardMap unused = Membership.join(maps.map(), self);
+      ShardMap _ = Membership.join(maps.map(), self);
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }

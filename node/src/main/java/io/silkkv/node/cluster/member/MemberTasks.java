@@ -86,7 +86,7 @@ public final class MemberTasks implements AutoCloseable {
 
     private void wake() {
       asked.set(false);
-      var unused = self.thenAccept(Reconciler::wake);
+      var _ = self.thenAccept(Reconciler::wake);
     }
   }
 
@@ -100,7 +100,7 @@ public final class MemberTasks implements AutoCloseable {
   private static void asMember(Parts parts, Supplier<CompletableFuture<Void>> round) {
     if (parts.joiner().joined()) {
       // A round checks its outcome itself.
-      var unused = round.get();
+      var _ = round.get();
     }
   }
 

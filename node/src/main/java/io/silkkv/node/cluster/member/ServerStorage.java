@@ -26,7 +26,7 @@ public record ServerStorage(ReplicaServer server, Consumer<ShardMap> storeMap)
 
   @Override
   public void open(GroupSpec spec) {
-    var unused = server.open(spec);
+    var _ = server.open(spec);
   }
 
   @Override

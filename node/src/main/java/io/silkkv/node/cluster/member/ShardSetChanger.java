@@ -221,7 +221,7 @@ public final class ShardSetChanger {
     }
     Proposal proposal = new Proposal(group.number(), change);
     if (underWay.add(proposal)) {
-      var unused =
+      var _ =
           (change instanceof ShardSetChange.Found ? trim(map, group) : completedFuture(null))
               .thenCompose(none -> group.change(map.version(), change))
               .whenComplete((accepted, failure) -> {

@@ -43,7 +43,7 @@ public final class ForegroundPolls {
     active.keySet().retainAll(neighbours);
     tell();
     for (String neighbour : neighbours) {
-      var unused = peers.status(map.node(neighbour)).thenAccept(status -> note(neighbour, status));
+      var _ = peers.status(map.node(neighbour)).thenAccept(status -> note(neighbour, status));
     }
   }
 

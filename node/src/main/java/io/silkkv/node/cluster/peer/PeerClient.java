@@ -107,7 +107,7 @@ public record PeerClient(NodeChannels channels) implements Peers {
 
   @Override
   public void hint(NodeInfo node) {
-    var unused =
+    var _ =
         this.<RefreshShardMapResponse>ask(
             node.nodeId(),
             SHORT_SECONDS,
@@ -232,7 +232,7 @@ public record PeerClient(NodeChannels channels) implements Peers {
 
   /** Tells a follower's node of hot keys. They may get lost, as they do at a node of 0.5.0. */
   public void warm(String nodeId, WarmRequest request) {
-    var unused =
+    var _ =
         this.<PeerCacheGrpc.PeerCacheStub, WarmResponse>call(
             nodeId,
             TrafficClass.BULK,

@@ -110,7 +110,7 @@ public final class ReplicaDiskSpace {
       asked = true;
       askedAt = now;
       for (NodeInfo node : concerned()) {
-        var unused = peers.status(node).thenAccept(status -> note(node.nodeId(), status));
+        var _ = peers.status(node).thenAccept(status -> note(node.nodeId(), status));
       }
     }
     others.values().removeIf(report -> now - report.at() > VALID_NANOS);
@@ -139,7 +139,7 @@ public final class ReplicaDiskSpace {
       if (available >= needed) {
         available -= needed;
         // The engine itself tells the node when it fails.
-        var unused = replica.flush();
+        var _ = replica.flush();
       }
     }
   }

@@ -63,7 +63,7 @@ public final class Recovery implements AutoCloseable {
 
   private Survivor survey(SurvivingDisk disk) throws IOException {
     try {
-      Path unused = NativeLibraries.load(disk.directory().root());
+      Path _ = NativeLibraries.load(disk.directory().root());
       return disk.survey(progress);
     } catch (EngineException
         | EntryFormatException

@@ -96,7 +96,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
             .executor()
             .scheduleWithFixedDelay(
                 this::endRound, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
-    var unused = channel.closeFuture().addListener(closed -> rounds.cancel(false));
+    var _ = channel.closeFuture().addListener(closed -> rounds.cancel(false));
     context.fireChannelActive();
   }
 
@@ -212,7 +212,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private void close() {
     ChannelHandlerContext context = channel.pipeline().context(this);
     if (context != null) {
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 }

@@ -111,7 +111,7 @@ public final class ClientConnections {
     if (!places.tryAcquire()) {
       return false;
     }
-    var unused = channel.closeFuture().addListener(closed -> places.release());
+    var _ = channel.closeFuture().addListener(closed -> places.release());
     return true;
   }
 

@@ -108,7 +108,7 @@ final class ClientPortTls implements ProtocolNegotiator {
   private static void drop(Channel channel) {
     ChannelHandlerContext first = channel.pipeline().firstContext();
     if (first != null) {
-      var unused = first.close();
+      var _ = first.close();
     }
   }
 
@@ -153,7 +153,7 @@ final class ClientPortTls implements ProtocolNegotiator {
           Runnable ended =
               tls.closeWhenDistrusted(
                   NodeTls.Port.CLIENT, channel.remoteAddress(), session, () -> drop(channel));
-          var unused = channel.closeFuture().addListener(closed -> ended.run());
+          var _ = channel.closeFuture().addListener(closed -> ended.run());
         }
       } else {
         tls.handshakeFailed(NodeTls.Port.CLIENT, channel.remoteAddress(), handshake.cause());
@@ -169,14 +169,14 @@ final class ClientPortTls implements ProtocolNegotiator {
                 .eventLoop()
                 .schedule(
                     () -> {
-                      var unused = channel.close();
+                      var _ = channel.close();
                     },
                     REFUSED_SECONDS,
                     TimeUnit.SECONDS);
-        var unused = channel.closeFuture().addListener(closed -> closing.cancel(false));
+        var _ = channel.closeFuture().addListener(closed -> closing.cancel(false));
       } else if (peer instanceof Peer.Plaintext) {
         Runnable uncount = tls.countPlaintext();
-        var unused = channel.closeFuture().addListener(closed -> uncount.run());
+        var _ = channel.closeFuture().addListener(closed -> uncount.run());
       }
       channel
           .pipeline()

@@ -118,7 +118,7 @@ public final class GrpcThreads implements EventLoops, AutoCloseable {
   private static void keepTime(EventLoop loop, LoopLag lag) {
     long pause = lag.fired(loop.ticker().nanoTime());
     if (!loop.isShuttingDown()) {
-      var unused = loop.schedule(() -> keepTime(loop, lag), pause, TimeUnit.NANOSECONDS);
+      var _ = loop.schedule(() -> keepTime(loop, lag), pause, TimeUnit.NANOSECONDS);
     }
   }
 

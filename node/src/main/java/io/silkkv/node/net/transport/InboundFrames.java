@@ -106,7 +106,7 @@ final class InboundFrames extends Http2FrameListenerDecorator {
       throws Http2Exception {
     if (connection.socketWait().pings()) {
       // Netty flushes at the end of the read.
-      var unused = http2.encoder().writePing(context, false, PING, context.newPromise());
+      var _ = http2.encoder().writePing(context, false, PING, context.newPromise());
     }
     int bytes = data.readableBytes();
     InboundCall call = calls.get(id);
@@ -150,12 +150,11 @@ final class InboundFrames extends Http2FrameListenerDecorator {
     Http2Stream stream = http2.connection().stream(id);
     if (http2.encoder().flowController().hasFlowControlled(stream)) {
       // Trailers cannot overtake replies. Clients take this reset for RESOURCE_EXHAUSTED.
-      var unused =
+      var _ =
           http2.resetStream(context, id, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
     } else {
       Http2Headers trailers = trailers(error, stream.isHeadersSent());
-      var unused =
-          http2.encoder().writeHeaders(context, id, trailers, 0, true, context.newPromise());
+      var _ = http2.encoder().writeHeaders(context, id, trailers, 0, true, context.newPromise());
     }
     context.flush();
     if (context.channel().isOpen() && context.channel().bytesBeforeWritable() > UNREAD_BYTES) {

@@ -30,9 +30,9 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
       int since = round;
       young++;
       memory.add(bytes);
-      var unused = context.write(command, promise.addListener(done -> gone(bytes, since)));
+      var _ = context.write(command, promise.addListener(done -> gone(bytes, since)));
     } else {
-      var unused = context.write(command, promise);
+      var _ = context.write(command, promise);
     }
   }
 

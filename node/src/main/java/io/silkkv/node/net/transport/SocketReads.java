@@ -56,7 +56,7 @@ final class SocketReads extends DefaultMaxMessagesRecvByteBufAllocator {
 
   private void asTimer(Runnable task) {
     if (!loop.isShuttingDown()) {
-      var unused = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+      var _ = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
     }
   }
 

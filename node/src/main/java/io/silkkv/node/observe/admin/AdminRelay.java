@@ -82,7 +82,7 @@ public final class AdminRelay implements ServerInterceptor {
     Metadata origin = caller == null ? new Metadata() : caller.relayedBy(nodeId);
     TrafficClass link =
         LARGE.contains(method.getFullMethodName()) ? TrafficClass.BULK : TrafficClass.SHORT;
-    var unused =
+    var _ =
         PeerClient.<Channel, A>call(
                 target,
                 () ->

@@ -374,7 +374,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
       CompletableFuture<?> work, StreamObserver<R> out, R response, String what) {
     // With a handler, what is sent to a client that went away is dropped instead of thrown.
     ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
-    var unused =
+    var _ =
         work.whenComplete((done, failure) -> {
           if (failure == null) {
             out.onNext(response);

@@ -181,7 +181,7 @@ final class MembershipCalls {
    */
   <T, R> void answer(
       String what, CompletableFuture<T> change, StreamObserver<R> out, Function<T, R> answer) {
-    var unused =
+    var _ =
         change.whenComplete((result, failure) -> {
           if (failure == null) {
             out.onNext(answer.apply(result));

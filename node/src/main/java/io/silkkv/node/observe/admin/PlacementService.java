@@ -63,7 +63,7 @@ public final class PlacementService extends PlacementGrpc.PlacementImplBase {
   @Override
   public void explainPlacement(
       ExplainPlacementRequest request, StreamObserver<PlacementReport> out) {
-    var unused =
+    var _ =
         explain(request)
             .whenComplete((report, failure) -> {
               if (failure == null) {

@@ -176,7 +176,7 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   /** The call's deadline bounds how many are under way. A failure counts as silence. */
   private void ask(String neighbour, GetDelaysRequest request, Executor thread) {
     long sent = nanoTime.getAsLong();
-    var unused =
+    var _ =
         peers
             .delays(neighbour, request)
             .whenComplete((answer, failure) ->

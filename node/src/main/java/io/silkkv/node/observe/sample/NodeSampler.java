@@ -114,7 +114,7 @@ public final class NodeSampler implements AutoCloseable {
   private void tick() {
     long now = nanoTime.getAsLong();
     long due = sources.calls.waits().pauses().ticked(now);
-    var unused = thread.schedule(tick, due - now, TimeUnit.NANOSECONDS);
+    var _ = thread.schedule(tick, due - now, TimeUnit.NANOSECONDS);
     if (samples == 0 || now - last.nanos() > PERIOD.toNanos() - ProcessPauses.TICK_NANOS / 2) {
       boolean detailed = busy.getAsBoolean();
       double limit = samples++ % SAMPLES_PER_LIMIT == 0 || detailed ? limit() : last.cpu().limit();

@@ -248,7 +248,7 @@ public record ClusterSettings(Map<String, String> texts) {
                 new IllegalArgumentException(
                     "the cluster stores no setting '" + key + "', only " + stored));
     try {
-      var unused = setting.type().parse(text);
+      var _ = setting.type().parse(text);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(key + "=" + text + ": " + e.getMessage(), e);
     }

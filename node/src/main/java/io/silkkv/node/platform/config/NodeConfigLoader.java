@@ -66,7 +66,7 @@ public final class NodeConfigLoader {
    * @throws ConfigException as {@link #load}
    */
   public static void checkEach(Map<String, String> environment, List<String> overrides) {
-    var unused = new NodeConfigLoader().read(null, environment, overrides);
+    var _ = new NodeConfigLoader().read(null, environment, overrides);
   }
 
   private void refuseViolations() {
@@ -242,7 +242,7 @@ public final class NodeConfigLoader {
   /** For values whose grammar belongs to another module. */
   private void attempt(String settings, Supplier<?> value) {
     try {
-      var unused = value.get();
+      var _ = value.get();
     } catch (IllegalArgumentException e) {
       violations.add(settings + ": " + e.getMessage());
     }

@@ -108,7 +108,7 @@ public final class ControlLoop implements MeterBinder, AutoCloseable {
 
   /** Like {@link #execute}, after a delay. */
   public void after(Duration delay, Runnable task) {
-    var unused = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** See {@link Threads#within}. */

@@ -207,7 +207,7 @@ public final class DiskWatch implements AutoCloseable {
     waitedMillis += millis;
     // A throttle frees its requests at a fixed beat, and probes in step with it would never wait.
     long early = jitter.nextLong(millis / 10 + 1);
-    var unused = thread.schedule(this::round, millis - early, TimeUnit.MILLISECONDS);
+    var _ = thread.schedule(this::round, millis - early, TimeUnit.MILLISECONDS);
   }
 
   private void round() {

@@ -78,7 +78,7 @@ public final class DataVolumes implements AutoCloseable {
    */
   public static void checkStopped(Mount files, DataDirectory data) throws IOException {
     List<Entry> known = new DataVolumes(files, data).stored();
-    var unused =
+    var _ =
         new VolumeCheck(files, data, known)
             .identify(known.stream().filter(each -> !each.drained()).map(Entry::path).toList());
   }

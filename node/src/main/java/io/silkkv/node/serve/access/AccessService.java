@@ -160,7 +160,7 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
     try {
       if (next != null && store.compareAndSet(rules.getVersion(), next)) {
         LOG.info("All nodes now require {}", next.getEnabled() ? "roles" : "credentials");
-        var unused = refreshAll();
+        var _ = refreshAll();
       }
     } catch (CompletionException e) {
       LOG.debug("the nodes' protection was not stored; the next round will", e);
@@ -255,7 +255,7 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
   private static <R> void answer(StreamObserver<R> out, CompletableFuture<R> work) {
     // With a handler, what is sent to a client that went away is dropped instead of thrown.
     ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
-    var unused =
+    var _ =
         work.whenComplete((response, failure) -> {
           if (failure == null) {
             out.onNext(response);

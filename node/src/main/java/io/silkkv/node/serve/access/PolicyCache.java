@@ -107,7 +107,7 @@ final class PolicyCache {
     AccessRules rules = stored.orElse(AccessPolicy.INITIAL);
     if (rules.getVersion() < known.getVersion()) {
       // A recovery set the meta shard back. That must neither open it nor undo a revocation.
-      var unused = store.tellAll(RefreshRulesRequest.newBuilder().setNewer(known).build());
+      var _ = store.tellAll(RefreshRulesRequest.newBuilder().setNewer(known).build());
       rules = known;
     }
     policy = new AccessPolicy(rules, options.enforce() || rules.getEnabled(), true);

@@ -174,7 +174,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
         behind.forEach(shard -> response.addBehind(shard.getShardId()));
         result.complete(response.build());
       } else {
-        var unused =
+        var _ =
             timer.schedule(() -> pinUntil(deadline, cut, behind, result), 1, TimeUnit.MILLISECONDS);
       }
     } catch (RuntimeException e) {
@@ -371,7 +371,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
 
   private static <R> void answerLater(StreamObserver<R> out, Callable<CompletableFuture<R>> work) {
     try {
-      var unused =
+      var _ =
           work.call()
               .whenComplete((response, failure) -> {
                 if (failure == null) {

@@ -80,7 +80,7 @@ final class ShardImage implements AutoCloseable {
     if (pinned == null) {
       checkView();
       if (replica.engine().flushed().sequence() < sequence()) {
-        var unused = replica.flush().join();
+        var _ = replica.flush().join();
       }
       PinnedFiles made = PinnedFiles.of(replica.engine(), files, directory);
       try {

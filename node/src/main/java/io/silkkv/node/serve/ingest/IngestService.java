@@ -156,7 +156,7 @@ public final class IngestService extends IngestGrpc.IngestImplBase implements Au
             KvErrors.retryLater(
                 Reason.STALE_EPOCH, RETRY_MILLIS, "this node has not read the shard map yet"));
       }
-      var unused =
+      var _ =
           work.get()
               .whenComplete((response, failure) -> {
                 if (failure == null) {

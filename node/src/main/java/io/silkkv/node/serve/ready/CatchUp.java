@@ -168,7 +168,7 @@ public final class CatchUp {
           state.ready()
               ? CompletableFuture.completedFuture(OptionalLong.of(state.committedIndex()))
               : leaders.committedIndex(number, leader);
-      var unused =
+      var _ =
           committed
               .thenAccept(said -> said.ifPresent(index -> aimAt(number, index)))
               .whenComplete((done, failure) -> asking.remove(number));

@@ -171,7 +171,7 @@ public final class LeaderContact {
 
   private void ask(ShardMap map, NodeInfo node) {
     if (asking.add(node.nodeId())) {
-      var unused =
+      var _ =
           ask.apply(node.nodeId(), MapChanges.request(map).build())
               .whenCompleteAsync((answer, failure) -> heard(node, answer), loop::execute);
     }

@@ -194,7 +194,7 @@ public final class BackgroundCalls {
 
   private void after(long nanos, Runnable task) {
     try {
-      var unused = loops.schedule(task, nanos, TimeUnit.NANOSECONDS);
+      var _ = loops.schedule(task, nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException stopping) {
       releaseAll();
     }

@@ -119,7 +119,7 @@ final class Decisions {
     // One no is enough, also while another part's group is down.
     CompletableFuture<Answer> against = new CompletableFuture<>();
     for (CompletableFuture<Answer> each : votes) {
-      var unused =
+      var _ =
           each.thenAccept(vote -> {
             if (vote.is(Refused.class)) {
               against.complete(vote);
@@ -141,7 +141,7 @@ final class Decisions {
             return new Answer.Logged(joined(votes.stream().map(CompletableFuture::join).toList()));
           }
           if (vote.is(Refused.class)) {
-            var unused = abort(attempt, spans);
+            var _ = abort(attempt, spans);
           }
           return vote;
         },
@@ -160,7 +160,7 @@ final class Decisions {
         .thenApplyAsync(
             vote -> {
               if (vote.is(Refused.class)) {
-                var unused = abort(attempt, own);
+                var _ = abort(attempt, own);
               }
               return vote;
             },
@@ -196,7 +196,7 @@ final class Decisions {
             home -> {
               Settle settle =
                   new Settle(List.of(new Settle.Call(attempt, home, written.versions())));
-              var unused =
+              var _ =
                   calls
                       .send(settle)
                       .thenAccept(answer -> {
@@ -262,7 +262,7 @@ final class Decisions {
       return;
     }
     silent.asked(step.key());
-    var unused =
+    var _ =
         calls
             .send(step)
             .thenAccept(answer -> {
@@ -310,7 +310,7 @@ final class Decisions {
     }
     for (Markers markers : due.values()) {
       for (List<TransactionAttempt> some : Lists.partition(markers.attempts(), FORGOTTEN_AT_ONCE)) {
-        var unused = calls.send(new Forget(some, markers.key()));
+        var _ = calls.send(new Forget(some, markers.key()));
       }
     }
   }

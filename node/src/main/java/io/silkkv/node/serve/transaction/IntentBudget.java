@@ -62,7 +62,7 @@ public final class IntentBudget {
     CompletableFuture<CommandResult> vote = replica.proposeFor(caller, command);
     long reserved = Intent.heapBytesOf(command, prepare);
     shard.add(reserved);
-    var unused = vote.whenComplete((result, failure) -> shard.add(-reserved));
+    var _ = vote.whenComplete((result, failure) -> shard.add(-reserved));
     return vote;
   }
 

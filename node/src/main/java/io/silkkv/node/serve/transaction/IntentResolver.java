@@ -157,7 +157,7 @@ final class IntentResolver {
         guide.knowsAllParts()
             ? node.decisions().inquire(attempt, guide.spans())
             : node.decisions().inquireAtRoot(attempt, guide.spans().get(0), left.voted());
-    var unused =
+    var _ =
         asked.thenAcceptAsync(
             verdict -> {
               finishing.remove(attempt);
@@ -182,7 +182,7 @@ final class IntentResolver {
   private void commit(Leftover left, Prepared yes) {
     List<PartSpan> spans = left.guide().spans();
     Commit decision = Decisions.commitOf(left.attempt(), spans.get(0).first(), yes, false);
-    var unused =
+    var _ =
         node.decisions()
             .commit(decision, spans)
             .thenAccept(written -> {

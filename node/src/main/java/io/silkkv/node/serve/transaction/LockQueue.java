@@ -253,7 +253,7 @@ public final class LockQueue {
 
     /** Any failure ends the wait, or its place would stay for ever. */
     private <T> void then(CompletableFuture<T> first, Consumer<T> next) {
-      var unused =
+      var _ =
           first
               .thenAccept(next)
               .whenComplete((done, failure) -> {

@@ -180,8 +180,7 @@ final class TransactionPlanner {
     ByteString start = cut != null && shard.contains(cut) ? cut : shard.start();
     Draft part =
         byStart.computeIfAbsent(
-            start,
-            unused -> new Draft(shard, KeyOrder.smallerEnd(shard.end(), cuts.higher(key)), key));
+            start, _ -> new Draft(shard, KeyOrder.smallerEnd(shard.end(), cuts.higher(key)), key));
     if (KeyOrder.compare(key, part.first) < 0) {
       part.first = key;
     } else if (KeyOrder.compare(key, part.last) > 0) {

@@ -251,7 +251,7 @@ final class TwoPhaseCommit {
           node.decisions().inquire(attempt, plan.spans()), verdict -> inquired(attempt, verdict));
     }
     // A part was left out or has refused, or the attempt only reads.
-    var unused = node.decisions().abort(attempt, held);
+    var _ = node.decisions().abort(attempt, held);
     return refused(attempt, votes);
   }
 
@@ -266,8 +266,7 @@ final class TwoPhaseCommit {
         Decisions.commitOf(attempt, plan.options().homeKey(), yes, plan.wantsVersions());
     CompletableFuture<Decisions.SecondPhase> written =
         node.decisions().commit(decision, plan.spans());
-    var unused =
-        written.thenAccept(each -> node.decisions().dropMarkers(attempt, plan.spans(), each));
+    var _ = written.thenAccept(each -> node.decisions().dropMarkers(attempt, plan.spans(), each));
     if (!plan.wantsVersions()) {
       return answer(decision.outcome());
     }
@@ -289,7 +288,7 @@ final class TwoPhaseCommit {
   /** What was read counts only if no intent resolver has taken the locks away meanwhile. */
   private CompletableFuture<Answer> readAndRelease(TransactionAttempt attempt) {
     if (read == null) {
-      var unused = node.decisions().abort(attempt, plan.spans());
+      var _ = node.decisions().abort(attempt, plan.spans());
       return answer(new CommandResult.Applied(0));
     }
     return then(

@@ -130,7 +130,7 @@ final class ClusterNodes implements WatchCluster {
           replica.nodeId().equals(self())
               ? keepHere(request)
               : call(replica.nodeId(), TrafficClass.SHORT, HistoryGrpc.getKeepMethod(), request);
-      var unused =
+      var _ =
           answer.whenCompleteAsync(
               (kept, failure) -> {
                 if (failure == null) {

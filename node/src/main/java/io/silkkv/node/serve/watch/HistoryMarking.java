@@ -111,7 +111,7 @@ final class HistoryMarking {
     }
     complete = asking == 0 && shards.stream().allMatch(this::isMarked);
     for (Shard shard : next) {
-      var unused =
+      var _ =
           cluster
               .keep(shard, opening)
               .whenComplete((kept, failure) -> answered(shard, kept, failure));

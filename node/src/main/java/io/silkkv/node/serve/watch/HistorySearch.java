@@ -99,7 +99,7 @@ final class HistorySearch {
         return;
       }
       String node = nodes.get(asked++);
-      var unused =
+      var _ =
           cluster.read(node, shardId, after).whenComplete((page, failure) -> answered(node, page));
     }
 

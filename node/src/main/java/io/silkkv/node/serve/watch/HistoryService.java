@@ -36,7 +36,7 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
   private <R> void serve(StreamObserver<R> out, Supplier<CompletableFuture<R>> work) {
     // With a handler, what is sent to a caller that went away is dropped instead of thrown.
     ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(work)
             .thenComposeAsync(Supplier::get, loop)
             .whenCompleteAsync(

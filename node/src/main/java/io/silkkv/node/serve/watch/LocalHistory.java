@@ -102,7 +102,7 @@ final class LocalHistory {
     if (reached == read.after()) {
       atEnd.add(read);
     }
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(read)
             .thenApplyAsync(asked -> stored(asked.shardId(), asked.after()), fileReads)
             .whenCompleteAsync(

@@ -123,7 +123,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   private void keepTicking() {
     if (!ticking && !(watches.isIdle() && local.isIdle())) {
       ticking = true;
-      var unused = thread.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = thread.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -53,7 +53,7 @@ class QuorumsTest {
 
     peers.down.remove("n2");
     now += 1_000_000_000;
-    boolean unused = quorums.getAsBoolean();
+    boolean _ = quorums.getAsBoolean();
 
     assertThat(quorums.getAsBoolean()).isTrue();
   }

@@ -33,7 +33,7 @@ class NodeLivenessTest {
   private void rounds(int count, String coordinator, long term, String... answering) {
     for (int round = 0; round < count; round++) {
       millis += 1_000;
-      var unused = node(coordinator).take(coordinator, term, ALL, Set.of(answering));
+      var _ = node(coordinator).take(coordinator, term, ALL, Set.of(answering));
       for (String other : answering) {
         node(coordinator).learn(node(other).exchange(node(coordinator).sightings()));
       }

@@ -114,7 +114,7 @@ class RecoveryTest {
         random.nextBytes(value);
         batch.put(Slice.utf8((shardId == 2 ? "a" : "z") + (1000 + i)), Slice.wrap(value));
       }
-      var unused =
+      var _ =
           store
               .steps()
               .apply(new ShardEntry(0, 0, List.of(Command.of(batch))), new ShardStep(-1, 1, keys));
@@ -166,8 +166,7 @@ class RecoveryTest {
         ReplicaStore store = store(root, 2)) {
       var origins = new WallOrigins(Map.of(directory.identity().peerId(), 4711L, "lost", 5L));
       Command stamp = Command.of(new WriteBatch()).at(new TimeStamp(1, 0, 100, origins));
-      var unused =
-          store.steps().apply(new ShardEntry(0, 0, List.of(stamp)), new ShardStep(3, 1, 4));
+      var _ = store.steps().apply(new ShardEntry(0, 0, List.of(stamp)), new ShardStep(3, 1, 4));
       store.flushes().flush().join();
     }
 

@@ -160,7 +160,7 @@ class WorkerQueuesTest {
         int queue = queues.add(request, kind, now);
         if (queue >= 0) {
           ahead.put(request, queues.length(queue) - 1);
-          waiting.computeIfAbsent(queue, unused -> new ArrayList<>()).add(request);
+          waiting.computeIfAbsent(queue, _ -> new ArrayList<>()).add(request);
         }
       } else {
         if (running.remove(worker) != null) {

@@ -96,7 +96,7 @@ class ClientPortTlsTest {
   }
 
   private Peer call(ManagedChannel channel) {
-    var unused = HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
+    var _ = HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
     return seen;
   }
 

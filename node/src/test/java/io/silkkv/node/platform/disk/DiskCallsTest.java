@@ -71,7 +71,7 @@ class DiskCallsTest {
     Runnable end = files.announce("read", FILE);
     DiskCalls.Call first = files.underWay().get(0);
     end.run();
-    var unused = files.announce("read", FILE);
+    var _ = files.announce("read", FILE);
 
     assertThat(files.underWay()).hasSize(1).doesNotContain(first);
   }

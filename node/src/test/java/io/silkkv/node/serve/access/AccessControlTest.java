@@ -265,7 +265,7 @@ class AccessControlTest {
   @Test
   void bothEndsOfARelayAuditTheUser() {
     nodes.change("add_user {user: 'far' roles: 'admin'}");
-    var unused =
+    var _ =
         AdminGrpc.newBlockingStub(nodes.channel("far", 0))
             .withInterceptors(
                 Addressee.relayedTo("n1"),
@@ -338,7 +338,7 @@ class AccessControlTest {
     try {
       call.write(Empty.getDefaultInstance());
       call.halfClose();
-      var unused = call.read();
+      var _ = call.read();
       return Status.Code.OK;
     } catch (StatusException e) {
       return refusal(e.getStatus().getCode());

@@ -117,7 +117,7 @@ class OwnedProtectionTest {
   @CsvSource({"tls.mode=prefer, tls.mode", "engine.key-versions=false, engine.key-versions"})
   void aNodeThatJoinsWithLessStops(String setting, String named) throws Exception {
     nodes.start();
-    var unused = nodes.join(faults, setting);
+    var _ = nodes.join(faults, setting);
 
     await().untilAsserted(() -> assertThat(faults.fault()).contains(named));
   }

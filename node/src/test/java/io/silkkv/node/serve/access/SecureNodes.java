@@ -126,7 +126,7 @@ final class SecureNodes implements AutoCloseable {
   Channel channel(String caller, int node) {
     return channels.computeIfAbsent(
         caller + node,
-        unused ->
+        _ ->
             NettyChannelBuilder.forTarget(address(node, 0), tls(caller).credentials())
                 .proxyDetector(target -> null)
                 .build());

@@ -72,7 +72,7 @@ class GrpcEndpointTest {
               sockets.register(new Socket(host, endpoint.port()));
             }
             // Unlike a task, a timer waits until the loop has read its sockets.
-            var unused = threads.loops().schedule(accepted, 1, TimeUnit.NANOSECONDS);
+            var _ = threads.loops().schedule(accepted, 1, TimeUnit.NANOSECONDS);
             return null;
           };
 

@@ -41,7 +41,7 @@ class KeptLogSettingsTest {
             new LogBudget(
                 raft.preservedEntries(), raft.keptLog(), 1 << 30, () -> 1 << 30, () -> now));
     Map<String, Long> committed = Map.of("leader", LAST, "stopped", 0L);
-    long unused = log.purgeIndex(LAST, LAST, committed);
+    long _ = log.purgeIndex(LAST, LAST, committed);
 
     now += TimeUnit.MINUTES.toNanos(minutes);
 

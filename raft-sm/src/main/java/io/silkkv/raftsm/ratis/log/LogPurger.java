@@ -95,7 +95,7 @@ public final class LogPurger {
       if (index >= 0) {
         reclaimer.keepUntilPurged(index);
         // Ratis reports a failure itself.
-        var unused = log.purge(index);
+        var _ = log.purge(index);
       }
       done = new Round(flushed, retention.membersLag(), budget.now());
     } catch (NoSuchFileException rolled) {

@@ -40,7 +40,7 @@ public final class StoredLog {
     Segment segment = floor.getValue();
     if (!segment.equals(loaded)) {
       forget();
-      var unused =
+      var _ =
           SegmentScan.of(
               files, directory, segment, 0, body -> entries.add(ByteString.copyFrom(body)));
       loaded = segment;

@@ -118,7 +118,7 @@ public final class VoteStore {
    */
   public void begin(RequestVoteRequestProto election, Executor executor) throws IOException {
     if (!election.getPreVote()) {
-      var unused = write(group(election), vote(election), executor);
+      var _ = write(group(election), vote(election), executor);
     }
   }
 

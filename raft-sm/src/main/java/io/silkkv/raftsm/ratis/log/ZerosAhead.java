@@ -108,7 +108,7 @@ final class ZerosAhead {
     syncs++;
     if (growth > 0 && usualWith(growth, 1) <= SMALL_BYTES) {
       int bytes = (int) Math.min(MAX_BYTES, Math.max(MIN_BYTES, SYNCS_SERVED * usualBytes));
-      var unused = change(file -> length += file.write(ZEROS.slice(0, bytes), length));
+      var _ = change(file -> length += file.write(ZEROS.slice(0, bytes), length));
     }
     return true;
   }

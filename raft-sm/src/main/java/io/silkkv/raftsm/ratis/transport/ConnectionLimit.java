@@ -63,7 +63,7 @@ final class ConnectionLimit implements InternalProtocolNegotiator.ProtocolNegoti
       @Override
       protected void initChannel(Channel channel) {
         if (places.tryAcquire()) {
-          var unused = channel.closeFuture().addListener(closed -> places.release());
+          var _ = channel.closeFuture().addListener(closed -> places.release());
           channel.pipeline().addFirst(next.newHandler(grpc));
         } else {
           refuse(channel);
@@ -82,7 +82,7 @@ final class ConnectionLimit implements InternalProtocolNegotiator.ProtocolNegoti
           channel.remoteAddress(),
           count);
     }
-    var unused = channel.close();
+    var _ = channel.close();
   }
 
   @Override

@@ -33,7 +33,7 @@ record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
       synchronized (division) {
         if (isIdleFollower(division) && due.getAsBoolean()) {
           LOG.info("{}: its leader has hung up, so it campaigns", division.getMemberId());
-          var unused = RatisMember.BECOME_CANDIDATE.call(division, false);
+          var _ = RatisMember.BECOME_CANDIDATE.call(division, false);
         }
       }
     } catch (ReflectiveOperationException failure) {

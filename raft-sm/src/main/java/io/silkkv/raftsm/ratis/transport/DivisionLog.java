@@ -137,7 +137,7 @@ record DivisionLog(
     var request =
         new TransferLeadershipRequest(
             ClientId.emptyClientId(), division.getId(), group(), 0, null, STEP_DOWN_MILLIS);
-    var unused =
+    var _ =
         division
             .getRaftServer()
             .transferLeadershipAsync(request)

@@ -41,7 +41,7 @@ final class LinkProbes {
   Optional<Duration> measure(RaftPeerId peer, long bytes, Duration limit) {
     Probe own =
         new Probe(Math.max(MIN_BYTES, Math.min(MAX_BYTES, bytes)), new CompletableFuture<>());
-    Probe probe = running.computeIfAbsent(peer, unused -> own);
+    Probe probe = running.computeIfAbsent(peer, _ -> own);
     if (probe.equals(own)) {
       try {
         own.took.complete(Optional.of(send(peer, own.bytes, limit)));
@@ -63,7 +63,7 @@ final class LinkProbes {
       for (long sent = 0; sent < bytes; ) {
         long size = Math.min(bytes - sent, Math.min(MAX_MESSAGE_BYTES, MIN_BYTES + sent));
         Duration left = limit.minusNanos(transport.nanoTime().getAsLong() - began);
-        var unused =
+        var _ =
             TakeoverCheckCalls.call(
                 connection.channel(), TakeoverCheckCalls.CARRY, new byte[(int) size], left);
         sent += size;

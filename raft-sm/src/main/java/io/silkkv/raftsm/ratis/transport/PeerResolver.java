@@ -103,7 +103,7 @@ final class PeerResolver extends NameResolverProvider {
     }
 
     private void later(Runnable task) {
-      var unused =
+      var _ =
           args.getScheduledExecutorService()
               .schedule(task, HostAddresses.FALLBACK_MILLIS, TimeUnit.MILLISECONDS);
     }

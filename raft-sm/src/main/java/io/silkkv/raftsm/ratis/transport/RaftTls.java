@@ -122,7 +122,7 @@ final class RaftTls implements ProtocolNegotiator {
         negotiate(channel, encrypted);
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         sendNoTickets(handler);
-        var unused =
+        var _ =
             handler
                 .handshakeFuture()
                 .addListener(handshake -> {
@@ -135,11 +135,11 @@ final class RaftTls implements ProtocolNegotiator {
       } else if (tls.identifyPlaintext() instanceof Peer.Refused refused) {
         bytes.release();
         tls.refused(NodeTls.Port.RAFT, remote, refused.reason());
-        var unused = context.close();
+        var _ = context.close();
         return;
       } else {
         Runnable uncount = tls.countPlaintext();
-        var unused = channel.closeFuture().addListener(closed -> uncount.run());
+        var _ = channel.closeFuture().addListener(closed -> uncount.run());
         negotiate(channel, plaintext);
       }
       channel.pipeline().fireChannelRead(bytes);
@@ -154,9 +154,9 @@ final class RaftTls implements ProtocolNegotiator {
               channel.remoteAddress(),
               handler.engine().getSession(),
               () -> {
-                var unused = socket.close();
+                var _ = socket.close();
               });
-      var unused = channel.closeFuture().addListener(closed -> ended.run());
+      var _ = channel.closeFuture().addListener(closed -> ended.run());
     }
 
     private void negotiate(Channel channel, ProtocolNegotiator chosen) {

@@ -139,7 +139,7 @@ public enum RatisMember {
     field.setAccessible(true);
     if (use == Use.WRITE) {
       // The JVM checks this as it would check a write.
-      var unused = MethodHandles.lookup().unreflectSetter(field);
+      var _ = MethodHandles.lookup().unreflectSetter(field);
     }
     return field;
   }

@@ -155,7 +155,7 @@ final class SilkLogAppender extends GrpcLogAppender {
 
   /** Stops an appender that has no thread which would close its streams. */
   void abandon() {
-    var unused = stopAsync();
+    var _ = stopAsync();
     streams.close();
   }
 

@@ -116,7 +116,7 @@ final class TakeoverChecks {
     }
     Duration took =
         reachMajority(division, takeoverCheck).orElseThrow(() -> no("it reaches no majority"));
-    var unused = unhindered(takeoverCheck);
+    var _ = unhindered(takeoverCheck);
     return ByteBuffer.allocate(Long.BYTES).putLong(took.toMillis()).array();
   }
 
@@ -145,7 +145,7 @@ final class TakeoverChecks {
                 result.complete(Optional.of(Collections.max(reached.values())));
               }
             };
-    var unused =
+    var _ =
         CompletableFuture.allOf(
                 others.stream()
                     .map(attempt)

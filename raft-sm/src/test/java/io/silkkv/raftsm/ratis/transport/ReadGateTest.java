@@ -361,7 +361,7 @@ class ReadGateTest {
   @Test
   void aQuestionWithoutAnAnswerIsFollowedByHeartbeats() {
     followers("b", "c");
-    var unused = confirm();
+    var _ = confirm();
     gate.tick();
     assertThat(triggers).hasValue(0);
     gate.tick();

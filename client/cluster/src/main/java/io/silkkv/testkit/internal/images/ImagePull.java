@@ -28,7 +28,7 @@ final class ImagePull extends ResultCallback.Adapter<PullResponseItem> {
   static CompletableFuture<Optional<String>> ifMissing(
       DockerClient engine, DockerImageName image, Duration timeout) {
     try {
-      var unused = engine.inspectImageCmd(image.asCanonicalNameString()).exec();
+      var _ = engine.inspectImageCmd(image.asCanonicalNameString()).exec();
       return CompletableFuture.completedFuture(Optional.empty());
     } catch (NotFoundException missing) {
       return engine

@@ -275,7 +275,7 @@ public final class TcpProxy implements Network, DegradableNetwork, AutoCloseable
     long untilAlarm = alarmNanos - now;
     if (least != Long.MAX_VALUE && (untilAlarm <= 0 || least < untilAlarm)) {
       alarmNanos = now + least;
-      var unused = timer.schedule(selector::wakeup, least, TimeUnit.NANOSECONDS);
+      var _ = timer.schedule(selector::wakeup, least, TimeUnit.NANOSECONDS);
     }
   }
 

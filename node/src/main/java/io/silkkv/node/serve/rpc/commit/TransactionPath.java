@@ -158,7 +158,7 @@ public record TransactionPath(
   }
 
   private void answer(PendingCall call, Shard home, CompletableFuture<Answer> outcome) {
-    var unused =
+    var _ =
         outcome.whenComplete((answer, failure) -> {
           if (answer instanceof Answer.Read read) {
             call.answer(StreamReply.newBuilder().setBatchGet(read.values()));

@@ -148,7 +148,7 @@ public final class ReadSites {
     if (needsNoBarrier(replica)) {
       work.run(call, replica.shardId(), read);
     } else if (work.admit(call)) {
-      var unused =
+      var _ =
           replica
               .readBarrier(threads.current())
               .whenComplete((ok, failure) -> {
@@ -165,7 +165,7 @@ public final class ReadSites {
   public void proveCurrent(Replica replica) {
     Shard shard = locator.map().byId(replica.shardId());
     if (shard != null) {
-      var unused = replica.reads().freshWithin(PROOF_AGE, () -> leadersIndex(replica, shard));
+      var _ = replica.reads().freshWithin(PROOF_AGE, () -> leadersIndex(replica, shard));
     }
   }
 
@@ -240,7 +240,7 @@ public final class ReadSites {
     }
     if (work.admit(call) && call.hold()) {
       work.enter(call, Stage.REPLICATION);
-      var unused =
+      var _ =
           replica
               .readBarrier(threads.current())
               .whenComplete((ok, failure) -> {
@@ -301,7 +301,7 @@ public final class ReadSites {
     } else if (work.admit(call) && call.hold()) {
       work.enter(call, Stage.REPLICATION);
       // On the loop that has the connection: not on the thread that applies the log.
-      var unused =
+      var _ =
           fresh.thenAcceptAsync(
               outcome -> {
                 call.letGo();

@@ -137,7 +137,7 @@ public final class ParkedCalls {
 
   private void schedule(Runnable task, long nanos) {
     try {
-      var unused = loops.schedule(task, nanos, TimeUnit.NANOSECONDS);
+      var _ = loops.schedule(task, nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException stopping) {
       for (Parked each : take()) {
         each.call().letGo();

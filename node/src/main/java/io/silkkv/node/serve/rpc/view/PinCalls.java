@@ -75,7 +75,7 @@ public record PinCalls(
   }
 
   private void tell(StreamCall.Builder call) {
-    var unused = send(call, TIMEOUT_NANOS);
+    var _ = send(call, TIMEOUT_NANOS);
   }
 
   private CompletableFuture<StreamReply> send(StreamCall.Builder call, long timeoutNanos) {

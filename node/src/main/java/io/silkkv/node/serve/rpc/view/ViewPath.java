@@ -158,7 +158,7 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
       return;
     }
     Pins pins = calls.of(call);
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(pins)
             .thenComposeAsync(read, pins.loop())
             .whenComplete((reply, failure) -> {

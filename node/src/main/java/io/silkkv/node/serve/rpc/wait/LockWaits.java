@@ -38,7 +38,7 @@ public record LockWaits(LockQueue queue, CallWork work, Consumer<PendingCall> ro
     work.enter(call, Stage.LOCK);
     long limit =
         Math.min(LockQueue.checkAfterNanos(call.retries()), waitBudgetNanos(call, work.now()));
-    var unused =
+    var _ =
         queue
             .await(locks, Math.max(0, limit))
             .thenAccept(ended -> {

@@ -90,6 +90,6 @@ record Prefetch(PendingCall call, StorageEngine engine, String noSpace) {
   }
 
   private void fetch(ByteString key) {
-    var unused = engine.get(ByteStrings.slice(key));
+    var _ = engine.get(ByteStrings.slice(key));
   }
 }

@@ -110,7 +110,7 @@ public class WriteProposer {
   protected final void atOnce(PendingCall call, Shard shard, Replica replica, Command command) {
     CompletableFuture<CommandResult> outcome = log(call, replica, command);
     // Not whenComplete: it would wrap each refusal of an overload, with a stack trace.
-    var unused =
+    var _ =
         outcome.<@Nullable Void>handle((result, failure) -> {
           count(call, outcome, result);
           if (result instanceof CommandResult.Locked && waitsIfLocked()) {
@@ -135,7 +135,7 @@ public class WriteProposer {
             }
           });
         };
-    var unused =
+    var _ =
         locks
             .write(call, replica, command, attempt)
             .whenComplete((result, failure) -> end(call, shard, replica, result, failure));
@@ -184,7 +184,7 @@ public class WriteProposer {
 
   private void refused(PendingCall call, Shard shard, Throwable failure) {
     // From here it may be forwarded, and giving up would no longer keep it out of a log.
-    boolean unused = call.claim();
+    boolean _ = call.claim();
     if (failure instanceof CallRefusedException refused) {
       call.fail(refused.error());
     } else if (!(failure instanceof ProposalException refusal)) {

@@ -142,7 +142,7 @@ class OutboxTest {
             100);
     ExecutorService producers = Executors.newFixedThreadPool(threads);
     for (int t = 0; t < threads; t++) {
-      var unused =
+      var _ =
           producers.submit(() -> {
             for (int i = 0; i < each; i++) {
               if (i % 100 == 0) {

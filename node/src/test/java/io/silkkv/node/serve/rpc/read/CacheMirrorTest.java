@@ -90,7 +90,7 @@ class CacheMirrorTest {
       var kv = KvGrpc.newBlockingStub(cluster.node(1).client);
       MemoryEngine engine = cluster.shard(2).engine;
       engine.inFiles = true;
-      var unused = kv.get(Requests.get("cold"));
+      var _ = kv.get(Requests.get("cold"));
       engine.inFiles = false;
       BatchGetRequest batch = BatchGetRequest.newBuilder().addKeys(Requests.bytes("b")).build();
 

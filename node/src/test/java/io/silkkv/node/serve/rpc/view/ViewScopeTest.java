@@ -62,7 +62,7 @@ class ViewScopeTest {
     int runs = 1;
     for (int shard = 0; shard < SHARDS; shard++) {
       if (!valid.enclosesAll(keyIn(shard))) {
-        var unused = reach.widen(map, keyIn(shard));
+        var _ = reach.widen(map, keyIn(shard));
         valid = reach.need(map, keyIn(shard));
         reach.nextRun();
         runs++;
@@ -76,7 +76,7 @@ class ViewScopeTest {
     var family = SliceRanges.setOf(SliceRanges.of(ByteString.copyFromUtf8("13"), key(400)));
     RangeSet<Slice> needed = TreeRangeSet.create();
     for (int shard = 301; shard < 390; shard++) {
-      var unused = reach.widen(map, keyIn(shard));
+      var _ = reach.widen(map, keyIn(shard));
       needed = reach.need(map, keyIn(shard));
       assertThat(family.enclosesAll(needed)).isTrue();
       reach.nextRun();
@@ -86,7 +86,7 @@ class ViewScopeTest {
 
   @Test
   void aRunThatMovesOnAgainAndAgainTakesItsWholeShard() {
-    var unused = reach.widen(map, keyIn(7));
+    var _ = reach.widen(map, keyIn(7));
     RangeSet<Slice> needed = TreeRangeSet.create();
     for (int i = 0; i < 16; i++) {
       needed = reach.need(map, keyIn(7));

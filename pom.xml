@@ -1017,8 +1017,10 @@
       <properties>
         <checkstyle.skip>false</checkstyle.skip>
         <spotless.check.skip>false</spotless.check.skip>
-        <errorprone.main>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingSummary:OFF -Xep:GuardedBy:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.main>
-        <errorprone.test>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-test-sources/.* -Xep:MissingSummary:OFF -Xep:GuardedBy:ERROR -Xep:NullAway:OFF</errorprone.test>
+        <!-- Checks that find no faults here, only another taste. -->
+        <errorprone.taste>-Xep:AnnotateFormatMethod:OFF -Xep:BoxingComparator:OFF -Xep:ExposedPrivateType:OFF -Xep:MissingSummary:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NotJavadoc:OFF -Xep:RefactorSwitch:OFF</errorprone.taste>
+        <errorprone.main>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* ${errorprone.taste} -Xep:GuardedBy:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.main>
+        <errorprone.test>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-test-sources/.* ${errorprone.taste} -Xep:GuardedBy:ERROR -Xep:NullAway:OFF -Xep:DistinctVarargsChecker:OFF -Xep:JUnitMethodInvoked:OFF</errorprone.test>
       </properties>
     </profile>
 

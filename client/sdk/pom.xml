@@ -97,7 +97,7 @@
                   <excludes>
                     <exclude>**/module-info.class</exclude>
                     <exclude>**/*.proto</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/**/MANIFEST.MF</exclude>
                     <!-- These name classes as they were before relocation. -->
                     <exclude>META-INF/*.versions.properties</exclude>
                     <exclude>META-INF/native-image/**</exclude>

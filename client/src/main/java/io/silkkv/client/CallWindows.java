@@ -75,6 +75,7 @@ final class CallWindows {
   }
 
   /** Whether the call may be sent. If not, it waits in the window. */
+  @SuppressWarnings("ReferenceEquality")
   boolean admits(CallWindow window, Operation<?> operation) {
     if ((window.hasCapacity() && (window.held().isEmpty() || operation == released))
         || operation.isHousekeeping()) {

@@ -86,6 +86,7 @@ final class InFlightLimit {
     return size >= Limits.ALONE_BYTES ? 0 : 1;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private int permits(int part, int size) {
     return parts.get(part) == calls ? 1 : size;
   }

@@ -72,41 +72,43 @@ final class MetamorphicRun implements AutoCloseable {
   }
 
   void step(Step step) {
-    if (step instanceof MetamorphicHistory.Write write) {
-      recoverFromFault();
-      EngineModel.Entry entry = model.append(write.batch());
-      fixture.engine.write(entry.batch(), entry.position());
-      state = shown(model.state());
-    } else if (step instanceof MetamorphicHistory.LostWrite lost) {
-      Slice value = Slice.utf8("lost " + model.last().index());
-      EngineModel.Entry entry = model.append(new WriteBatch().put(lost.key(), value));
-      fixture.engine.write(new WriteBatch().delete(lost.key()), entry.position());
-      state = shown(model.state());
-    } else if (step instanceof MetamorphicHistory.Rotate) {
-      recoverFromFault();
-      fixture.rotate(attachment(model.last().index()));
-    } else if (step instanceof MetamorphicHistory.RunJob job) {
-      fixture.jobs.runOne(job.pool());
-    } else if (step instanceof MetamorphicHistory.InterruptedJob job) {
-      interruptedJob(job.nth());
-    } else if (step instanceof MetamorphicHistory.RunAllJobs) {
-      fixture.jobs.runAll();
-    } else if (step instanceof MetamorphicHistory.Fault fault) {
-      files.failAt(fault.operation(), fault.nth());
-      faultWasSet = true;
-    } else if (step instanceof MetamorphicHistory.Seconds seconds) {
-      fixture.pass(seconds.seconds());
-      fixture.resources.ticker().tick();
-      if (fixture.volumes != null) {
-        fixture.volumes.move();
+    switch (step) {
+      case MetamorphicHistory.Write write -> {
+        recoverFromFault();
+        EngineModel.Entry entry = model.append(write.batch());
+        fixture.engine.write(entry.batch(), entry.position());
+        state = shown(model.state());
       }
-    } else if (step instanceof MetamorphicHistory.Reconfigure change) {
-      reconfigure(change.seed());
-    } else if (step instanceof MetamorphicHistory.GatherRuns gather) {
-      gatherRuns(new SplittableRandom(gather.seed()));
-    } else {
-      recoverFromFault();
-      read(step);
+      case MetamorphicHistory.LostWrite lost -> {
+        Slice value = Slice.utf8("lost " + model.last().index());
+        EngineModel.Entry entry = model.append(new WriteBatch().put(lost.key(), value));
+        fixture.engine.write(new WriteBatch().delete(lost.key()), entry.position());
+        state = shown(model.state());
+      }
+      case MetamorphicHistory.Rotate _ -> {
+        recoverFromFault();
+        fixture.rotate(attachment(model.last().index()));
+      }
+      case MetamorphicHistory.RunJob job -> fixture.jobs.runOne(job.pool());
+      case MetamorphicHistory.InterruptedJob job -> interruptedJob(job.nth());
+      case MetamorphicHistory.RunAllJobs _ -> fixture.jobs.runAll();
+      case MetamorphicHistory.Fault fault -> {
+        files.failAt(fault.operation(), fault.nth());
+        faultWasSet = true;
+      }
+      case MetamorphicHistory.Seconds seconds -> {
+        fixture.pass(seconds.seconds());
+        fixture.resources.ticker().tick();
+        if (fixture.volumes != null) {
+          fixture.volumes.move();
+        }
+      }
+      case MetamorphicHistory.Reconfigure change -> reconfigure(change.seed());
+      case MetamorphicHistory.GatherRuns gather -> gatherRuns(new SplittableRandom(gather.seed()));
+      default -> {
+        recoverFromFault();
+        read(step);
+      }
     }
     if (!faultWasSet) {
       assertThat(fixture.told.failures).isEmpty();

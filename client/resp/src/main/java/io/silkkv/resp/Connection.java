@@ -203,7 +203,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
     if (failure instanceof IOException || failure.getCause() instanceof IOException) {
       LOG.debug("The connection of {} failed", channel.remoteAddress(), failure);
-      var unused = channel.close();
+      var _ = channel.close();
     } else {
       onLoop(() -> fail(failure));
     }
@@ -296,7 +296,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void yieldIfDue(long now) {
     if (!yielded && now - sliceEndNanos >= 0) {
       yielded = true;
-      var unused =
+      var _ =
           shared
               .after(Duration.ZERO)
               .thenRun(() -> {
@@ -351,7 +351,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void run(@Nullable RedisCommand command, Args args, long start) {
     Slot slot = reserve(args.bytes());
-    var unused =
+    var _ =
         session
             .execute(command, args)
             .whenComplete((result, failure) -> {
@@ -404,7 +404,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       int bytes = out.capacity();
       unsentBytes += bytes;
       unflushed = true;
-      var unused = channel.write(out).addListener(done -> onLoop(() -> sent(bytes, done.cause())));
+      var _ = channel.write(out).addListener(done -> onLoop(() -> sent(bytes, done.cause())));
     }
   }
 
@@ -492,6 +492,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     slots.clear();
     all.remove(this);
     account();
-    var unused = channel.close();
+    var _ = channel.close();
   }
 }

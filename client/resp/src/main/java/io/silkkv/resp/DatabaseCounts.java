@@ -79,7 +79,7 @@ final class DatabaseCounts {
     seen = 0;
     Map<Integer, Count> counts = new TreeMap<>();
     Databases databases = shared.settings().databases();
-    var unused =
+    var _ =
         scan(List.of(databases.first().range("")), counts)
             .thenCompose(whole -> Refusal.ifPermitted(scan(databases.otherRanges(), counts)))
             .whenComplete((permitted, failure) -> {

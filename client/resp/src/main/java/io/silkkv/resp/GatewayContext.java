@@ -56,7 +56,7 @@ record GatewayContext(
    */
   CompletableFuture<Void> after(Duration pause) {
     var over = new CompletableFuture<Void>();
-    var unused = loop.schedule(() -> over.complete(null), pause.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = loop.schedule(() -> over.complete(null), pause.toNanos(), TimeUnit.NANOSECONDS);
     return over;
   }
 }

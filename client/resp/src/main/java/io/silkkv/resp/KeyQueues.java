@@ -183,7 +183,7 @@ final class KeyQueues {
     }
     int weight = Math.min(JobBatch.keysOf(jobs).size(), JobBatch.MAX_KEYS);
     gate.calls += weight;
-    var unused =
+    var _ =
         rounds
             .apply(jobs)
             .whenComplete((done, failure) -> {

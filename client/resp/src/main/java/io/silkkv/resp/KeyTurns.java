@@ -184,7 +184,7 @@ final class KeyTurns {
     }
     own.add(ticket);
     shared.metrics().turn();
-    var unused =
+    var _ =
         client
             .commit(batch.withoutVersions())
             .whenComplete((result, failure) -> {
@@ -208,7 +208,7 @@ final class KeyTurns {
     StoredRange recent =
         StoredRange.ofPrefix(directory).from(directory + (second() - WINDOW_SECONDS));
     List<KvEntry> found = new ArrayList<>();
-    var unused =
+    var _ =
         ScanReader.read(
                 client, shared, List.of(recent.scan().limit(MAX_POLLED_TICKETS)), found::add)
             .whenCompleteAsync(
@@ -234,7 +234,7 @@ final class KeyTurns {
       }
     }
     if (own.stream().anyMatch(Ticket::isWaiting)) {
-      var unused = shared.after(POLL_WHILE_WAITING).thenRun(this::poll);
+      var _ = shared.after(POLL_WHILE_WAITING).thenRun(this::poll);
     }
   }
 
@@ -322,7 +322,7 @@ final class KeyTurns {
     void release() {
       if (own.remove(this)) {
         // If this fails, the ticket expires.
-        var unused = client.delete(Bytes.of(stored.name()));
+        var _ = client.delete(Bytes.of(stored.name()));
       }
     }
   }

@@ -200,8 +200,7 @@ final class Logins {
             .thenAcceptAsync(Keyspace::close, task -> new Thread(task, "silkkv-resp-close").start())
             .exceptionally(neverOpened -> null);
     closing.add(closed);
-    var unused =
-        closed.thenRunAsync(() -> closing.removeIf(CompletableFuture::isDone), shared.loop());
+    var _ = closed.thenRunAsync(() -> closing.removeIf(CompletableFuture::isDone), shared.loop());
   }
 
   static Refusal wrongToken() {

@@ -37,7 +37,7 @@ final class LuaMain {
 
   public static void main(String[] args) throws IOException {
     // A script in an endless loop would not notice that a killed gateway has closed the pipe.
-    var unused =
+    var _ =
         ProcessHandle.current()
             .parent()
             .map(gateway -> gateway.onExit().thenRun(() -> Runtime.getRuntime().halt(0)));

@@ -165,7 +165,7 @@ public final class RespServer implements AutoCloseable {
       return;
     }
     EventLoop loop = shared.loop();
-    var unused = listening.channel().close().awaitUninterruptibly();
+    var _ = listening.channel().close().awaitUninterruptibly();
     CompletableFuture.completedFuture(connections)
         .thenComposeAsync(Connections::drain, loop)
         .completeOnTimeout(null, DRAIN_SECONDS, TimeUnit.SECONDS)
@@ -178,6 +178,6 @@ public final class RespServer implements AutoCloseable {
   }
 
   private static void stop(EventLoopGroup loops) {
-    var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 }

@@ -51,7 +51,7 @@ final class ScanReader implements Flow.Subscriber<KvEntry> {
 
   @Override
   public void onSubscribe(Flow.Subscription subscription) {
-    var unused = done.whenComplete((whole, failure) -> subscription.cancel());
+    var _ = done.whenComplete((whole, failure) -> subscription.cancel());
     this.subscription = subscription;
     requestNext();
   }
@@ -65,7 +65,7 @@ final class ScanReader implements Flow.Subscriber<KvEntry> {
       requestNext();
     } else {
       portionBytes = 0;
-      var unused = shared.after(Duration.ZERO).thenRun(this::requestNext);
+      var _ = shared.after(Duration.ZERO).thenRun(this::requestNext);
     }
   }
 

@@ -141,7 +141,7 @@ final class Scripts implements AutoCloseable {
   private void scheduleTick() {
     ticking = !lastRounds.isEmpty();
     if (ticking) {
-      var unused = loop.schedule(this::tick, LuaProcess.TICK_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = loop.schedule(this::tick, LuaProcess.TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -60,7 +60,7 @@ final class WatchRegistry {
                 }
                 return Reply.OK;
               });
-      var unused =
+      var _ =
           job.reply.thenAccept(reply -> {
             broken |= reply.isError();
             seen.forEach(this::remember);
@@ -71,7 +71,7 @@ final class WatchRegistry {
     private void remember(String key, long version) {
       versions.put(key, version);
       if (version == Draft.ABSENT && !ended) {
-        ofAbsentKeys.computeIfAbsent(key, unused -> new HashSet<>()).add(this);
+        ofAbsentKeys.computeIfAbsent(key, _ -> new HashSet<>()).add(this);
       }
     }
 

@@ -34,7 +34,7 @@ class CommandCostTest {
 
   private static Optional<FoundKey> found(byte[] bytes) {
     var stored = new StoredValue(bytes);
-    Value unused = stored.decode(new WorkBudget(Long.MAX_VALUE));
+    Value _ = stored.decode(new WorkBudget(Long.MAX_VALUE));
     return Optional.of(new FoundKey(stored, 1, Draft.NO_TTL, true));
   }
 

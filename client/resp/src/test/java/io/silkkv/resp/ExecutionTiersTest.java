@@ -23,7 +23,7 @@ class ExecutionTiersTest {
   void stop() {
     gate.complete(null);
     tiers.close();
-    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
   private Function<WorkBudget, String> taking(long steps) {
@@ -58,7 +58,7 @@ class ExecutionTiersTest {
   void shorterWorkPassesLongerWork() {
     CompletableFuture<String> stuck = startStuck(0, ExecutionTiers.MAX_STEPS);
     for (int i = 0; i < 8; i++) {
-      var unused = start(() -> tiers.execute(0, taking(ExecutionTiers.MAX_STEPS)));
+      var _ = start(() -> tiers.execute(0, taking(ExecutionTiers.MAX_STEPS)));
     }
 
     assertThat(start(() -> tiers.execute(0, taking(ExecutionTiers.LOOP_STEPS))).join())

@@ -33,10 +33,11 @@ class PipelineTest {
   private void send(Pipeline connection, Job.Kind kind, String... keys) {
     var job = new Job(connection, kind, List.of(keys), 100, draft -> Reply.OK);
     unanswered.add(job);
-    var unused = connection.submit(job).thenRun(() -> unanswered.remove(job));
+    var _ = connection.submit(job).thenRun(() -> unanswered.remove(job));
   }
 
   /** Checks that no job overtakes an earlier one of its connection. */
+  @SuppressWarnings("ReferenceEquality")
   private CompletableFuture<Void> start(List<Job> jobs) {
     for (Job job : jobs) {
       assertThat(job.kind != Job.Kind.WATCH || jobs.size() == 1).isTrue();

@@ -209,6 +209,7 @@ final class InterruptProofChannel implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private synchronized void reopen(FileChannel broken, ClosedChannelException cause)
       throws IOException {
     if (closed) {

@@ -68,6 +68,7 @@ final class SectorFile implements DirectReads {
    * @return null where this way is closed, for whatever reason: the JDK's way then works or says
    *     what is wrong
    */
+  @SuppressWarnings("ReferenceEquality")
   static @Nullable SectorFile open(Path file) {
     if (!AVAILABLE || file.getFileSystem() != FileSystems.getDefault()) {
       return null;

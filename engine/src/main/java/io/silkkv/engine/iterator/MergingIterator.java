@@ -253,6 +253,7 @@ public final class MergingIterator implements InternalIterator {
 
   /** Closes all children, even when one of them fails; the first failure is thrown. */
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public void close() {
     size = 0;
     RuntimeException failure = null;

@@ -381,6 +381,7 @@ final class BlockIterator {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void takeKey() {
     if (shared == 0) {
       keyArray = array;

@@ -181,6 +181,7 @@ public record Levels(List<List<TableMetadata>> byLevel) {
    *
    * @throws IllegalArgumentException when the edit does not fit this shape; says why
    */
+  @SuppressWarnings("ReferenceEquality")
   public Levels apply(VersionEdit edit) {
     List<List<TableMetadata>> next = new ArrayList<>(byLevel);
     for (VersionEdit.Removed removed : edit.removed()) {
@@ -204,6 +205,7 @@ public record Levels(List<List<TableMetadata>> byLevel) {
   }
 
   /** The list of a level, made anew when it is still the one of this shape. */
+  @SuppressWarnings("ReferenceEquality")
   private List<TableMetadata> touched(List<List<TableMetadata>> next, int level) {
     if (next.get(level) == tables(level)) {
       next.set(level, new ArrayList<>(tables(level)));

@@ -81,7 +81,7 @@ public final class SimulatedClient {
 
     @Override
     public void schedule(Runnable task, long delayNanos) {
-      var unused = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+      var _ = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -124,7 +124,7 @@ public final class SimulatedClient {
     @Override
     public Executor delayed(long millis) {
       return task -> {
-        var unused = pool.schedule(task, millis, TimeUnit.MILLISECONDS);
+        var _ = pool.schedule(task, millis, TimeUnit.MILLISECONDS);
       };
     }
 

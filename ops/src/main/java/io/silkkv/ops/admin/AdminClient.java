@@ -241,7 +241,7 @@ public final class AdminClient implements AutoCloseable {
 
   /** Moves a shard's leadership; returns when it is there. */
   public void transferLeadership(String address, long shardId, String targetNodeId) {
-    MessageLite unused = stub(address).transferLeadership(transfer(shardId, targetNodeId));
+    MessageLite _ = stub(address).transferLeadership(transfer(shardId, targetNodeId));
   }
 
   /**
@@ -365,7 +365,7 @@ public final class AdminClient implements AutoCloseable {
   /** Stops or resumes automatic placement. */
   public void pausePlacement(boolean paused) {
     var request = SetPlacementPausedRequest.newBuilder().setPaused(paused).build();
-    MessageLite unused =
+    MessageLite _ =
         atLeader(
             ShardMap.META_SHARD_ID,
             leader -> PlacementGrpc.newBlockingStub(leader).setPlacementPaused(request));
@@ -374,7 +374,7 @@ public final class AdminClient implements AutoCloseable {
   /** Lets the planner change shards that were placed by hand; all of them if none is named. */
   public void releasePlacement(List<Long> shardIds) {
     var request = ReleasePlacementRequest.newBuilder().addAllShardIds(shardIds).build();
-    MessageLite unused =
+    MessageLite _ =
         atLeader(
             ShardMap.META_SHARD_ID,
             leader -> PlacementGrpc.newBlockingStub(leader).releasePlacement(request));
@@ -386,7 +386,7 @@ public final class AdminClient implements AutoCloseable {
    * @throws OpsException with what is wrong
    */
   public void recordBackup(RecordBackupRequest dates) {
-    MessageLite unused =
+    MessageLite _ =
         atLeader(
             ShardMap.META_SHARD_ID,
             leader -> AdminGrpc.newBlockingStub(leader).recordBackup(dates));
@@ -451,7 +451,7 @@ public final class AdminClient implements AutoCloseable {
 
   /** Flushes the memtables of all replicas of a node; returns when they are durable. */
   public void flush(String address) {
-    MessageLite unused = stub(address).flush(FlushRequest.getDefaultInstance());
+    MessageLite _ = stub(address).flush(FlushRequest.getDefaultInstance());
   }
 
   private AdminGrpc.AdminBlockingStub stub(String address) {

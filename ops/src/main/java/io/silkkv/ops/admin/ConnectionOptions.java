@@ -231,7 +231,7 @@ public final class ConnectionOptions {
    */
   public void probe() {
     try (AdminClient admin = admin(PROBE_DEADLINE)) {
-      var unused = admin.map();
+      var _ = admin.map();
     }
   }
 

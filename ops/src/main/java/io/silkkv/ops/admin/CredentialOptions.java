@@ -98,7 +98,7 @@ public final class CredentialOptions {
 
   private static String checked(String source, String token) {
     try {
-      BearerToken unused = BearerToken.of(token);
+      BearerToken _ = BearerToken.of(token);
       return token.strip();
     } catch (IllegalArgumentException e) {
       throw new OpsException(ExitCode.BAD_INPUT, source + " holds no token: " + e.getMessage(), e);

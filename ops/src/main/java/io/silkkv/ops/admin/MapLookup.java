@@ -201,7 +201,7 @@ final class MapLookup {
     for (int left = strangers.size(); left > 0; left--) {
       Asked asked = Uninterruptibles.takeUninterruptibly(answers);
       try {
-        var unused = asked.answer();
+        var _ = asked.answer();
       } catch (StatusRuntimeException e) {
         if (Addressee.isWrongCluster(e.getTrailers())) {
           throw new OpsException(

@@ -154,7 +154,7 @@ final class NodeRoutes implements AutoCloseable {
         NettyChannelBuilder.forTarget(NodeResolver.target(address), credentials)
             .maxInboundMessageSize(Limits.MESSAGE_BYTES)
             // The JVM's https.proxyHost is for the web, not for a cluster.
-            .proxyDetector(unused -> null);
+            .proxyDetector(_ -> null);
     if (!endpoints.contains(address)) {
       builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
     }

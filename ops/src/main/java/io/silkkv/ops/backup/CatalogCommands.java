@@ -53,7 +53,7 @@ final class CatalogCommands {
     @Override
     public Integer call() {
       try (BackupCatalog catalog = destination.open(console)) {
-        var unused = catalog.select(List.of());
+        var _ = catalog.select(List.of());
         BackupHistory history = catalog.history();
         Table table = new Table("BACKUP", "TAKEN", "CLUSTER", "SHARDS", "SIZE", "FOUNDING");
         for (BackupCatalog.Summary backup : history.backups()) {

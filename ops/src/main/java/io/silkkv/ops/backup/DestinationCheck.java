@@ -58,7 +58,7 @@ record DestinationCheck(AdminClient admin, String place, Consumer<String> notes)
     try {
       for (String marker : catalog.markers()) {
         var placed = PlacedMarker.newBuilder().setPlace(hash()).setMarker(marker).build();
-        var unused = call(backups -> backups.addMarker(placed));
+        var _ = call(backups -> backups.addMarker(placed));
       }
     } catch (OpsException e) {
       // A cluster that takes no writes needs its backup all the more.
@@ -73,7 +73,7 @@ record DestinationCheck(AdminClient admin, String place, Consumer<String> notes)
 
   private List<String> known(CommandRuntime runtime, Duration timeout) throws InterruptedException {
     // An endpoint that does not answer may be wrong, so that is not waited for.
-    var unused = admin.map();
+    var _ = admin.map();
     var request = GetMarkersRequest.newBuilder().setPlace(hash()).build();
     long began = runtime.nanoTime();
     while (true) {

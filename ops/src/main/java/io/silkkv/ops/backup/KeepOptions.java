@@ -40,12 +40,12 @@ final class KeepOptions {
 
   /** Refuses a malformed rule. */
   void check() {
-    var unused = retention();
+    var _ = retention();
   }
 
   /** Deletes the named backups and those that no rule keeps, and says what it did. */
   void prune(BackupCatalog catalog, List<String> named, boolean dryRun, Console console) {
-    var unused = catalog.select(named);
+    var _ = catalog.select(named);
     Pruning pruning =
         new Pruning(catalog, named, keep.isEmpty() ? null : retention(), console::report);
     Optional<Pruning.Garbage> freed = dryRun ? Optional.of(pruning.plan()) : pruning.run();

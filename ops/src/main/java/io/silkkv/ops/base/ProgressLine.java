@@ -25,8 +25,7 @@ public final class ProgressLine implements AutoCloseable {
     this.console = console;
     this.text = text;
     long millis = console.interactive() ? REDRAW_MILLIS : LINE_MILLIS;
-    Future<?> unused =
-        timer.scheduleWithFixedDelay(this::draw, millis, millis, TimeUnit.MILLISECONDS);
+    Future<?> _ = timer.scheduleWithFixedDelay(this::draw, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   private synchronized void draw() {

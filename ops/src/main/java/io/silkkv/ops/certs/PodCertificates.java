@@ -57,7 +57,7 @@ final class PodCertificates {
     }
     var all = new PodCertificates(secrets, new CertificateDirectory(scratch, clock), validity);
     // For their CAs, which those of the namespace replace.
-    var unused = all.directory.provide(List.copyOf(wanted.values()));
+    var _ = all.directory.provide(List.copyOf(wanted.values()));
     for (var secret : wanted.entrySet()) {
       all.provide(secret.getKey(), secret.getValue());
     }
@@ -74,7 +74,7 @@ final class PodCertificates {
       return;
     }
     String ca = provideCa(subject.holder());
-    var unused = directory.issue(subject, validity);
+    var _ = directory.issue(subject, validity);
     String certificate = Files.readString(directory.certificate(subject));
     String key = Files.readString(directory.key(subject));
     create(name, Map.of(CERTIFICATE, certificate, KEY, key, CA, ca, GENERATED, ""));

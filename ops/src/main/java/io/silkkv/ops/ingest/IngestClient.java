@@ -166,7 +166,7 @@ public final class IngestClient implements IngestCalls {
 
   private boolean letsCallRunOut(NodeInfo node) {
     try {
-      var unused = stub(node).getLimits(GetIngestLimitsRequest.getDefaultInstance());
+      var _ = stub(node).getLimits(GetIngestLimitsRequest.getDefaultInstance());
       return false;
     } catch (StatusRuntimeException e) {
       channels.remove(node);
@@ -182,7 +182,7 @@ public final class IngestClient implements IngestCalls {
   @Override
   public void discard(NodeInfo node, UUID id, Piece.Table table) {
     try {
-      var unused =
+      var _ =
           stub(node)
               .discard(
                   DiscardTableRequest.newBuilder()

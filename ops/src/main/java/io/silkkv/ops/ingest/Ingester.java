@@ -139,7 +139,7 @@ public final class Ingester implements AutoCloseable {
     for (Piece next = cutter.poll(); next != null; next = cutter.poll()) {
       awaitAtMost(DELIVERIES - 1);
       Piece piece = next;
-      var unused =
+      var _ =
           deliveries.submit(() -> {
             deliver(piece);
             return piece;

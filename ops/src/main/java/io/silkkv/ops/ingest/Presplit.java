@@ -97,7 +97,7 @@ public final class Presplit {
             .toList();
     try {
       if (!middles.isEmpty()) {
-        long unused =
+        long _ =
             admin.splitShard(
                 SplitShardRequest.newBuilder()
                     .setShardId(map.find(middles.get(0)).shardId())

@@ -72,7 +72,7 @@ final class TableUpload {
         if (received < oldest.end()) {
           // Its disk is behind, or it has lost the upload. The chunks in flight go the same way.
           for (; !inFlight.isEmpty(); inFlight.removeFirst()) {
-            var unused = await(inFlight.getFirst());
+            var _ = await(inFlight.getFirst());
           }
           next = received;
           window = 1;

@@ -315,7 +315,7 @@ public final class KvCommand {
 
     private void remove(KvClient client, Console console) {
       if (key != null && conditions.any()) {
-        var unused =
+        var _ =
             conditions.send(
                 client, KvBatch.create().delete(notation.bytes(key)), key, notation.hex(), console);
       } else if (key != null) {

@@ -161,7 +161,7 @@ public final class LockCommand implements Callable<Integer> {
             : client.tryLock(options, Duration.ZERO);
     if (lock.isEmpty() && waitSeconds > 0) {
       var waiting = client.async().tryLock(options, Duration.ofNanos((long) (waitSeconds * 1e9)));
-      var unused = signal.thenRun(() -> waiting.cancel(false));
+      var _ = signal.thenRun(() -> waiting.cancel(false));
       try {
         lock = waiting.join();
       } catch (CompletionException failed) {

@@ -135,7 +135,7 @@ public final class BulkLoader {
     try {
       send();
     } catch (IOException e) {
-      Totals unused = drain();
+      Totals _ = drain();
       throw e;
     }
     return drain();
@@ -150,7 +150,7 @@ public final class BulkLoader {
         if (waiting == null) {
           break;
         }
-        CompletableFuture<Void> unused =
+        CompletableFuture<Void> _ =
             sink.put(entry.key(), entry.value(), entry.expiry())
                 .whenComplete((done, error) -> completed(waiting, entry, error));
       } else if (line instanceof LoadLine.Unreadable bad && !passOver(bad, fingerprint)) {

@@ -192,7 +192,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   private void pauseUntil(long nanos) throws InterruptedException {
     // Nobody counts it down: this is a pause that an interrupt ends.
-    boolean unused =
+    boolean _ =
         new CountDownLatch(1).await(nanos - console.nanoClock().getAsLong(), TimeUnit.NANOSECONDS);
   }
 

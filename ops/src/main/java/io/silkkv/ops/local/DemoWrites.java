@@ -63,7 +63,7 @@ final class DemoWrites {
    * reaches, rounded down to tens.
    */
   int findRate() {
-    long unused = putsPerSecond(WARM_UP_IN_FLIGHT, WARM_UP_NANOS);
+    long _ = putsPerSecond(WARM_UP_IN_FLIGHT, WARM_UP_NANOS);
     long half = putsPerSecond(1, CALIBRATION_NANOS) / 2;
     latencies.reset();
     return (int) Math.max(10, Math.min(MAX_PER_SECOND, half / 10 * 10));
@@ -96,7 +96,7 @@ final class DemoWrites {
       if (early > 0) {
         pause.accept(early);
       } else {
-        var unused = issue(due);
+        var _ = issue(due);
         sent++;
       }
     }

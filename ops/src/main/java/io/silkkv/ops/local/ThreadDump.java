@@ -44,7 +44,7 @@ public final class ThreadDump {
         return from < 0 ? "no thread dump came" : text.substring(from);
       }
       // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      boolean _ = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 }

@@ -81,7 +81,7 @@ final class TrainingWorkload {
         change.run();
         for (int i = 0; i < MAX_CALLS && (i % 20 != 0 || !isAtRest(admin.map().shards())); i++) {
           client.put(i % 10 + "/", VALUE);
-          var unused = client.get(i % 10 + "/");
+          var _ = client.get(i % 10 + "/");
         }
       }
     } catch (OpsException busy) {

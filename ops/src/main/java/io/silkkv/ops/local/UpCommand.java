@@ -196,7 +196,7 @@ public final class UpCommand implements Callable<Integer> {
     NodeProcess gateway = cluster.startGateway(port, List.of(), START_LIMIT);
     String url = (cluster.spec().tls() ? "rediss" : "redis") + "://127.0.0.1:" + port;
     console.out().println("  " + gateway.id() + "  " + url + "  pid " + gateway.pid());
-    var unused =
+    var _ =
         gateway
             .onExit()
             .thenAccept(process -> {

@@ -79,7 +79,7 @@ final class MemberOptions {
 
   /** As {@link #decide(Console, Supplier)}, for a change without an answer. */
   void decide(Console console, Runnable change) {
-    boolean unused =
+    boolean _ =
         decide(
             console,
             () -> {

@@ -114,7 +114,7 @@ public final class Restore {
   /** Puts, and shards that get no table, need the floor too. */
   private void raiseVersions(KeyRange empty) throws IOException, InterruptedException {
     try (Ingester floor = new Ingester(cluster, options.replacing(empty.start(), empty.end()))) {
-      var unused = floor.finish();
+      var _ = floor.finish();
     }
   }
 

@@ -51,7 +51,7 @@ public record RestoreWorkers(int count) {
       for (int first = 0; first < stride; first++) {
         for (int i = first; i < parts.size(); i += stride) {
           P part = parts.get(i);
-          var unused =
+          var _ =
               tasks.submit(() -> {
                 work.on(part);
                 return part;

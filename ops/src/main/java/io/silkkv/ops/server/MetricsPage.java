@@ -65,7 +65,7 @@ final class MetricsPage implements AutoCloseable {
       answer(exchange, 503, "the gateway is starting\n");
       return;
     }
-    var unused =
+    var _ =
         started
             .obstacle()
             .thenAcceptAsync(

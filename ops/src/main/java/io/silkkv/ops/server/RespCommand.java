@@ -237,7 +237,7 @@ public final class RespCommand implements Callable<Integer> {
   /** Null when there is none, or when only the tokens of clients could tell. */
   private @Nullable String obstacle(AdminClient admin, Login login) {
     try {
-      var unused = admin.map();
+      var _ = admin.map();
       if (login != Login.OFF && !new AccessClient(admin).whoAmI(cluster.endpoints()).getEnabled()) {
         throw bad(
             "--auth "

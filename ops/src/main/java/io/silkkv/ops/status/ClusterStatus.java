@@ -37,12 +37,12 @@ public final class ClusterStatus {
       }
       for (GroupStatus member : node.getGroupsList()) {
         members
-            .computeIfAbsent(member.getNumber(), unused -> new LinkedHashMap<>())
+            .computeIfAbsent(member.getNumber(), _ -> new LinkedHashMap<>())
             .put(node.getNodeId(), member);
       }
       for (ReplicaStatus replica : node.getReplicasList()) {
         replicas
-            .computeIfAbsent(replica.getShardId(), unused -> new LinkedHashMap<>())
+            .computeIfAbsent(replica.getShardId(), _ -> new LinkedHashMap<>())
             .put(node.getNodeId(), replica);
       }
     }

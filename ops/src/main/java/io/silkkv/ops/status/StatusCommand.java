@@ -174,6 +174,6 @@ public final class StatusCommand implements Callable<Integer> {
 
   private static void pause(long millis) throws InterruptedException {
     // Nobody counts it down: this is a pause that an interrupt ends.
-    boolean unused = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
+    boolean _ = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
   }
 }

@@ -54,7 +54,7 @@ final class StatusWatch {
     final Map<String, Deque<Double>> rates = new HashMap<>();
 
     void remember(String name, double rate) {
-      Deque<Double> history = rates.computeIfAbsent(name, unused -> new ArrayDeque<>());
+      Deque<Double> history = rates.computeIfAbsent(name, _ -> new ArrayDeque<>());
       history.addLast(rate);
       if (history.size() > HISTORY) {
         history.removeFirst();
@@ -72,7 +72,7 @@ final class StatusWatch {
   String sample(Map<NodeInfo, StatusOrFailure> statuses, long nanos) {
     StringBuilder text = new StringBuilder();
     statuses.forEach((info, answer) -> {
-      Node node = nodes.computeIfAbsent(info.nodeId(), unused -> new Node());
+      Node node = nodes.computeIfAbsent(info.nodeId(), _ -> new Node());
       NodeStatus status = answer.status();
       text.append(info.nodeId()).append("  ").append(info.address()).append("  ");
       if (status == null) {

@@ -112,7 +112,7 @@ public record TimeRange(long fromMillis, long toMillis, @Nullable Instant moment
 
   private static void check(String option, String text, Clock clock) {
     try {
-      ParsedTime unused = TimeText.parse(text, clock);
+      ParsedTime _ = TimeText.parse(text, clock);
     } catch (UnclearTimeException e) {
       throw e.of(option, text);
     }

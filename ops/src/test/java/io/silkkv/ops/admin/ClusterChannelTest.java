@@ -160,7 +160,7 @@ class ClusterChannelTest {
   }
 
   private void call(String method) {
-    var unused =
+    var _ =
         ClientCalls.blockingUnaryCall(
             routes.at(address()),
             named(method),

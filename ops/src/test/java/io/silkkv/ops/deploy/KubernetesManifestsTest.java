@@ -89,7 +89,7 @@ class KubernetesManifestsTest {
   static void validate(JsonObject manifest) {
     String kind = text(manifest, "apiVersion") + "/" + text(manifest, "kind");
     assertThat(MODELS).containsKey(kind);
-    Object unused = JSON.deserialize(manifest.toString(), MODELS.get(kind));
+    Object _ = JSON.deserialize(manifest.toString(), MODELS.get(kind));
   }
 
   @Test

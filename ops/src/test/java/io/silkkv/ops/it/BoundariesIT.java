@@ -100,14 +100,15 @@ class BoundariesIT {
 
   /** Cuts behind, at and before a reader in either direction, and rewrites all keys. */
   private static void disturb(String prefix, int read) {
-    if (read == 10) {
-      List.of("05", "10", "50", "90", "95").forEach(key -> split(prefix + key));
-    } else if (read == 30) {
-      KvBatch batch = KvBatch.create().put(prefix + "49-new", "");
-      keys(prefix).forEach(key -> batch.put(key, "y".repeat(300)));
-      client.write(batch);
-    } else if (read == 40) {
-      merge(prefix + "50");
+    switch (read) {
+      case 10 -> List.of("05", "10", "50", "90", "95").forEach(key -> split(prefix + key));
+      case 30 -> {
+        KvBatch batch = KvBatch.create().put(prefix + "49-new", "");
+        keys(prefix).forEach(key -> batch.put(key, "y".repeat(300)));
+        client.write(batch);
+      }
+      case 40 -> merge(prefix + "50");
+      default -> {}
     }
   }
 

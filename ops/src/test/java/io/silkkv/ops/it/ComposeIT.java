@@ -76,12 +76,12 @@ class ComposeIT {
   @BeforeEach
   void buildImage() throws Exception {
     image = Image.build();
-    String unused = run("mkdir ops; cp -r '" + Checkout.file("ops/compose") + "' ops");
+    String _ = run("mkdir ops; cp -r '" + Checkout.file("ops/compose") + "' ops");
   }
 
   @AfterEach
   void removeContainers() throws Exception {
-    String unused =
+    String _ =
         run(
             "docker rm -f "
                 + SINGLE

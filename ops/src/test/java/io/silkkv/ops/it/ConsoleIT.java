@@ -47,7 +47,7 @@ class ConsoleIT {
     StagedCluster cluster = new StagedCluster();
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (AdminHttp http = AdminHttp.start(any, 4096, NodeTls.OFF)) {
-      var unused =
+      var _ =
           http.show(
               new ClusterConsole(
                   "n1", () -> cluster.map, cluster, InstantSource.system(), System::nanoTime));

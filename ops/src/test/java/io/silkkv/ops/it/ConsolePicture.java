@@ -78,8 +78,7 @@ class ConsolePicture {
           calls % CALLS_PER_PUT == 0
               ? client.async().put(key(puts), value())
               : client.async().get(key(random.nextInt(puts + 1)));
-      var unused =
-          call.whenComplete((result, failure) -> failures.addAndGet(failure == null ? 0 : 1));
+      var _ = call.whenComplete((result, failure) -> failures.addAndGet(failure == null ? 0 : 1));
       due += 1 / (CALLS_PER_SECOND * Math.min(1, 0.05 + due / RAMP_SECONDS));
     }
   }

@@ -115,7 +115,7 @@ final class Flood {
     successes.reset();
     for (long began = System.nanoTime(); System.nanoTime() - began < WINDOW.toNanos(); ) {
       room.acquire();
-      var unused = call(kind).thenRun(room::release);
+      var _ = call(kind).thenRun(room::release);
     }
     return successes.doubleValue() / (double) WINDOW.toSeconds();
   }

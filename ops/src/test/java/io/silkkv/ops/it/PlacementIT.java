@@ -244,7 +244,7 @@ class PlacementIT {
   }
 
   private void await(String what, Predicate<PlacementReport> done) {
-    PlacementReport unused = await(what, Duration.ZERO, done);
+    PlacementReport _ = await(what, Duration.ZERO, done);
   }
 
   private PlacementReport await(String what, Duration lasting, Predicate<PlacementReport> done) {

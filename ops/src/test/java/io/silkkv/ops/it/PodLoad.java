@@ -25,7 +25,7 @@ public final class PodLoad {
       long slowest = 0;
       while (client.get("stop").isEmpty()) {
         long began = System.nanoTime();
-        var unused = client.put(key(written++), "kept");
+        var _ = client.put(key(written++), "kept");
         slowest = Math.max(slowest, System.nanoTime() - began);
         Thread.sleep(50);
       }

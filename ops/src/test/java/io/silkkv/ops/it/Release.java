@@ -37,7 +37,7 @@ enum Release {
   /** The newest release whose version is not this build's. */
   static Release previous() {
     Release newest = values()[values().length - 1];
-    return newest.version.equals(versionOfThisBuild()) ? values()[newest.ordinal() - 1] : newest;
+    return newest.version.equals(versionOfThisBuild()) ? values()[values().length - 2] : newest;
   }
 
   static String versionOfThisBuild() {

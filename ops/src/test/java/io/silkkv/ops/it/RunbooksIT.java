@@ -114,7 +114,7 @@ class RunbooksIT {
 
       start(3);
       start(1);
-      TestCluster.within(LIMIT).until(() -> exited.remove((Integer) 3));
+      TestCluster.within(LIMIT).until(() -> exited.remove(Integer.valueOf(3)));
       stop(3);
       assertThatThrownBy(() -> start(2)).hasMessageContaining("was recovered");
       awaitReady();

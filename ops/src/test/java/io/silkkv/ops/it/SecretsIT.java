@@ -79,7 +79,7 @@ class SecretsIT {
       TestCluster.within(TestCluster.START_LIMIT)
           .until(() -> {
             for (int i = 0; i < 20; i++) {
-              var unused = cluster.client().put(KEY, SECRET.repeat(10_000));
+              var _ = cluster.client().put(KEY, SECRET.repeat(10_000));
             }
             return silkkv("slow", cluster).out().contains(KEY);
           });

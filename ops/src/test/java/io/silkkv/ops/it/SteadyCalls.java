@@ -26,7 +26,7 @@ final class SteadyCalls implements AutoCloseable {
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
 
   private SteadyCalls(Runnable call) {
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(() -> measure(call), 0, REST_MILLIS, TimeUnit.MILLISECONDS);
   }
 

@@ -36,7 +36,7 @@ final class TransactionLoad {
 
   private void answer(KvClient client, KvLock lock) throws IOException, InterruptedException {
     CompletableFuture<Long> moved = CompletableFuture.supplyAsync(() -> transfer(client, lock));
-    var unused = moved.whenComplete((sum, failure) -> rounds.release(ROUNDS_PER_ANSWER));
+    var _ = moved.whenComplete((sum, failure) -> rounds.release(ROUNDS_PER_ANSWER));
     while (System.in.read() >= 0) {
       rounds.drainPermits();
       if (!moved.isDone()) {

@@ -102,22 +102,22 @@ final class UpdateCodec {
   static long bytes(List<Update> updates) {
     long bytes = varintSize(updates.size());
     for (Update update : updates) {
-      if (update instanceof Update.Plain plain) {
-        bytes += bytes(plain.mutation());
-      } else if (update instanceof Update.Replace put) {
-        bytes += 1 + bytes(put.key()) + bytes(put.value());
-      } else if (update instanceof Update.Expire expire && expire.expiresAt() != 0) {
-        bytes +=
-            1
-                + bytes(expire.key())
-                + varintSize(expire.expiresAt())
-                + varintSize(expire.sequence());
-      } else {
-        bytes += 1 + bytes(update.key());
-        bytes += update instanceof Update.Expire ? 0 : varintSize(update.ttlMillis());
-        bytes += update instanceof Update.PutFor put ? bytes(put.value()) : 0;
-        bytes += update instanceof Update.Increment ? Long.BYTES : 0;
-      }
+      bytes +=
+          switch (update) {
+            case Update.Plain plain -> bytes(plain.mutation());
+            case Update.PutFor put ->
+                1 + bytes(put.key()) + bytes(put.value()) + varintSize(put.ttlMillis());
+            case Update.Replace put -> 1 + bytes(put.key()) + bytes(put.value());
+            case Update.Touch touch -> 1 + bytes(touch.key()) + varintSize(touch.ttlMillis());
+            case Update.Increment add ->
+                1 + bytes(add.key()) + Long.BYTES + varintSize(add.ttlMillis());
+            case Update.Expire expire when expire.expiresAt() != 0 ->
+                1
+                    + bytes(expire.key())
+                    + varintSize(expire.expiresAt())
+                    + varintSize(expire.sequence());
+            case Update.Expire expire -> 1 + bytes(expire.key());
+          };
     }
     return bytes;
   }

@@ -42,6 +42,7 @@ final class EngineReference implements StorageEngine {
   }
 
   /** Asks the current engine; asks the next one when the first was closed in the middle. */
+  @SuppressWarnings("ReferenceEquality")
   private <T extends @Nullable Object> T ask(Function<StorageEngine, T> question) {
     StorageEngine engine = current;
     while (engine != null) {

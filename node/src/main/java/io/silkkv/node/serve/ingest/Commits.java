@@ -96,18 +96,17 @@ record Commits(
   }
 
   private static CommitTableResponse.Builder response(long shardId, CommandResult result) {
-    if (result instanceof CommandResult.Applied applied) {
-      return outcome(Outcome.APPLIED).setVersion(applied.version());
-    } else if (result instanceof CommandResult.ConditionFailed) {
-      return outcome(Outcome.NOT_STAGED);
-    } else if (result instanceof CommandResult.Moved) {
-      return outcome(Outcome.SPLIT);
-    }
-    throw KvErrors.toStatus(
-        KvErrors.detail(
-            Reason.SESSION_EXPIRED,
-            Applied.MAYBE,
-            "shard " + shardId + " has forgotten whether it ingested this SST file"));
+    return switch (result) {
+      case CommandResult.Applied applied -> outcome(Outcome.APPLIED).setVersion(applied.version());
+      case CommandResult.ConditionFailed _ -> outcome(Outcome.NOT_STAGED);
+      case CommandResult.Moved _ -> outcome(Outcome.SPLIT);
+      default ->
+          throw KvErrors.toStatus(
+              KvErrors.detail(
+                  Reason.SESSION_EXPIRED,
+                  Applied.MAYBE,
+                  "shard " + shardId + " has forgotten whether it ingested this SST file"));
+    };
   }
 
   private static CommitTableResponse.Builder outcome(Outcome outcome) {

@@ -177,6 +177,7 @@ public final class PinnedViews implements AutoCloseable {
   }
 
   /** The connection is gone. */
+  @SuppressWarnings("ReferenceEquality")
   public void releaseAllOf(Object owner) {
     endThose(pin -> pin.owner == owner);
   }

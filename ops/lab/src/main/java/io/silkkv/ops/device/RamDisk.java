@@ -334,6 +334,6 @@ public final class RamDisk {
 
   private static void pause() throws InterruptedException {
     // Nobody counts it down: this is a pause that an interrupt ends.
-    boolean unused = new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
+    boolean _ = new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
   }
 }

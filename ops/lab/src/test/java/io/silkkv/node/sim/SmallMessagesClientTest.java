@@ -83,7 +83,7 @@ class SmallMessagesClientTest extends TransactionFixture {
     CompletableFuture<Duration> took = new CompletableFuture<>();
     calls.add(took);
     application.run(() -> {
-      var unused =
+      var _ =
           call.get()
               .whenComplete((result, failure) -> {
                 if (failure == null) {

@@ -121,7 +121,7 @@ final class Incidents {
   }
 
   List<Incident> play() throws Exception {
-    var unused = pacer.scheduleAtFixedRate(this::call, 0, 10, TimeUnit.MILLISECONDS);
+    var _ = pacer.scheduleAtFixedRate(this::call, 0, 10, TimeUnit.MILLISECONDS);
     // A node counts as cold for half a minute.
     pause(Duration.ofSeconds(24));
     calm();
@@ -146,7 +146,7 @@ final class Incidents {
     String key = "k/" + number * 379 % 1_000;
     CompletableFuture<?> call =
         number % 4 == 0 ? steady.async().get(key) : steady.async().put(key, VALUE);
-    var unused =
+    var _ =
         call.whenComplete((result, failure) ->
             slowestNanos.accumulateAndGet(System.nanoTime() - began, Math::max));
   }

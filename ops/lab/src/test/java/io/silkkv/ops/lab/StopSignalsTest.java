@@ -30,6 +30,6 @@ class StopSignalsTest {
     Thread hook = new Thread(() -> System.out.println("hook"));
     new StopSignals().beforeExit(() -> Runtime.getRuntime().addShutdownHook(hook));
     System.out.println("started");
-    int unused = System.in.read();
+    int _ = System.in.read();
   }
 }

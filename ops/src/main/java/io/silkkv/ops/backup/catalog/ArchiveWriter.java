@@ -23,7 +23,7 @@ public final class ArchiveWriter implements AutoCloseable {
     boolean begun = false;
     try {
       catalog.establish();
-      var unused = ownLock.writeAndList();
+      var _ = ownLock.writeAndList();
       begun = true;
     } catch (IOException e) {
       throw catalog.failure("write to", e);
@@ -55,7 +55,7 @@ public final class ArchiveWriter implements AutoCloseable {
 
   /** Makes a point exist. Its base and its segments must be stored. */
   public void publish(PointName name, RestorePoint point) {
-    var unused = put(name.path(), point);
+    var _ = put(name.path(), point);
   }
 
   private long put(String path, MessageLite message) {

@@ -272,14 +272,14 @@ public final class BackupCatalog implements AutoCloseable {
 
   /** What tells this destination from others; none before its first write. */
   public List<String> markers() {
-    var unused = ids();
+    var _ = ids();
     return store.markers();
   }
 
   /** Before a write: gives a new destination its secret, if there is a key, and its marker. */
   public void establish() {
     // S3 explains a refused listing better than a refused upload.
-    var unused = ids();
+    var _ = ids();
     try {
       keyring.establish();
       store.mark(runtime::newId);

@@ -83,7 +83,7 @@ public final class BackupWriter implements AutoCloseable {
   private void confirm(Backup backup) throws IOException {
     ownLock.awaitNoPrune("", notices);
     // The keys of the destination may have changed since the backup began.
-    var unused = catalog.ids();
+    var _ = catalog.ids();
     StoredFiles stored = catalog.files();
     for (Backup.File file : backup.files()) {
       if (stored.find(file).isEmpty()) {

@@ -39,7 +39,7 @@ final class GarbageScan {
   GarbageScan(BackupCatalog catalog, Set<String> gone) throws IOException {
     this.catalog = catalog;
     // The key first. Then files and points, before the descriptions that must account for them.
-    var unused = catalog.ids();
+    var _ = catalog.ids();
     this.files = catalog.files().sizes();
     PointListing points = catalog.archive().points();
     Set<String> kept = new TreeSet<>(catalog.ids());

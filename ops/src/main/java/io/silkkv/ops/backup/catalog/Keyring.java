@@ -130,7 +130,7 @@ public final class Keyring {
 
   synchronized Encryption encryption() throws IOException {
     if (encryption == null) {
-      var unused = list();
+      var _ = list();
     }
     if (encryption == null) {
       throw notEncrypted();
@@ -140,7 +140,7 @@ public final class Keyring {
 
   /** Before a write: gives a new destination its secret, if there is a key. */
   synchronized void establish() throws IOException {
-    var unused = list();
+    var _ = list();
     if (encryption != null || key == null) {
       return;
     }
@@ -171,7 +171,7 @@ public final class Keyring {
 
   /** Lets another key open the destination too. May be repeated. */
   public synchronized void add(BackupKey another) {
-    var unused = current();
+    var _ = current();
     refuseOwn(another.id());
     try {
       for (DataKeys secret : secrets) {
@@ -213,7 +213,7 @@ public final class Keyring {
 
   @GuardedBy("this")
   private List<Entry> current() {
-    var unused = catalog.ids();
+    var _ = catalog.ids();
     if (entries == null || entries.isEmpty()) {
       throw new OpsException(ExitCode.NOT_FOUND, "there is no encrypted backup in " + catalog);
     }

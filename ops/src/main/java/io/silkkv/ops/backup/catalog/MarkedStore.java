@@ -121,7 +121,7 @@ final class MarkedStore implements ObjectStore {
   }
 
   private void confirm(Change change) throws IOException {
-    var unused =
+    var _ =
         confirmed(() -> {
           change.run();
           return change;

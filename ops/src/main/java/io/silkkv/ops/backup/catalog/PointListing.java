@@ -28,7 +28,7 @@ public final class PointListing {
                 .ifPresent(point ->
                     found
                         .computeIfAbsent(
-                            PointSequence.sharedBy(point), unused -> new PointSequence.Builder())
+                            PointSequence.sharedBy(point), _ -> new PointSequence.Builder())
                         .add(point)));
     return new PointListing(
         found.entrySet().stream()

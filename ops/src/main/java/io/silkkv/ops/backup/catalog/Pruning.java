@@ -85,7 +85,7 @@ public final class Pruning {
     ObjectStore store = catalog.store();
     try {
       // Refuses a wrong key, or what it cannot read, before anything is written.
-      var unused = new GarbageScan(catalog, toDelete);
+      var _ = new GarbageScan(catalog, toDelete);
       for (String id : deleted()) {
         if (!delete(id)) {
           toDelete.remove(id);

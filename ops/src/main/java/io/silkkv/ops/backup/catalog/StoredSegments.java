@@ -53,7 +53,7 @@ final class StoredSegments {
   /** Only before {@link #load}. */
   void want(SegmentChain chain) {
     for (SegmentChain.Stretch stretch : chain.getStretchesList()) {
-      Run run = runs.computeIfAbsent(stretch.getRun(), unused -> new Run());
+      Run run = runs.computeIfAbsent(stretch.getRun(), _ -> new Run());
       run.first = Math.min(run.first, stretch.getFirst());
       run.end = Math.max(run.end, stretch.getFirst() + stretch.getCount());
       run.needsListing |= stretch.getBytes() == 0;

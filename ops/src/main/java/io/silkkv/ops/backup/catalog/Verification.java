@@ -57,7 +57,7 @@ public final class Verification {
         catalog.tryRead(id, problems::add).map(Backup::shards).orElse(List.of())) {
       for (Backup.File file : shard.files()) {
         checked
-            .computeIfAbsent(file.sha256(), unused -> check(file))
+            .computeIfAbsent(file.sha256(), _ -> check(file))
             .map(problem -> problem + " (" + file.name() + " of shard " + shard.id() + ")")
             .ifPresent(problems::add);
       }

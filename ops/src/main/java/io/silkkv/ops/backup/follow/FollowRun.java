@@ -99,7 +99,7 @@ final class FollowRun implements AutoCloseable {
         }
         bases.beginIfDue();
         long nanos = Math.min(dueNanos - runtime.nanoTime(), options.retryPause().toNanos());
-        var unused = await(bases.ending(), archiving, Duration.ofNanos(nanos));
+        var _ = await(bases.ending(), archiving, Duration.ofNanos(nanos));
       }
     }
   }

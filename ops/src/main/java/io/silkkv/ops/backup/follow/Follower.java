@@ -57,7 +57,7 @@ public record Follower(
    * @throws OpsException when the cluster cannot be reached
    */
   public void announce() throws InterruptedException {
-    var unused = cluster.continuity();
+    var _ = cluster.continuity();
     cluster.report(RecordBackupRequest.newBuilder().setExpectsPoints(true).build());
   }
 

@@ -53,7 +53,7 @@ final class S3Credentials implements AwsCredentialsProvider {
   static S3Credentials from(AwsCredentialsProvider source, StallLimit stalls, Duration limit) {
     S3Credentials credentials = new S3Credentials(source, stalls, limit);
     try {
-      var unused = credentials.resolveCredentials();
+      var _ = credentials.resolveCredentials();
       return credentials;
     } catch (SdkException e) {
       throw e.getCause() instanceof TimeoutException

@@ -337,8 +337,7 @@ public class ArchiveTest {
     for (int i = 0; i <= writes; i++) {
       var segment = ChangeSegment.newBuilder().setFromToken(token(i)).setToToken(token(i + 1));
       segment.addChangesBuilder().setVersion(i + 1);
-      var unused =
-          catalog.archive().put(new SegmentId(id, i).pathPrefix() + (i + 1), segment.build());
+      var _ = catalog.archive().put(new SegmentId(id, i).pathPrefix() + (i + 1), segment.build());
     }
     var point = RestorePoint.newBuilder();
     point.addShardsBuilder().getViewBuilder().setSequence(writes);
@@ -469,7 +468,7 @@ public class ArchiveTest {
             + "02"
             + "28b52ffd20094900002204080428092a0174";
 
-    var unused = catalog.archive().put("changes/" + id.name(), segment.build());
+    var _ = catalog.archive().put("changes/" + id.name(), segment.build());
     assertThat(Files.readAllBytes(object)[32]).isEqualTo((byte) 2);
     Files.write(object, HexFormat.of().parseHex(golden));
     assertThat(catalog.archive().segment(new SegmentId.Listed(id, 0, 0)))

@@ -90,7 +90,7 @@ class EncryptionTest {
 
   @Test
   void anOutageIsNoDamage() throws IOException {
-    var unused = take(catalog, 1);
+    var _ = take(catalog, 1);
     InputStream broken =
         new InputStream() {
           @Override
@@ -130,7 +130,7 @@ class EncryptionTest {
 
     root = dir.resolve("encrypted");
     BackupCatalog encrypted = with(key);
-    var unused = take(encrypted, 1);
+    var _ = take(encrypted, 1);
     encrypted
         .store()
         .put(

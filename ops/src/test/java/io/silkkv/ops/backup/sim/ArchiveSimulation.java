@@ -260,7 +260,7 @@ final class ArchiveSimulation {
     Program program = scheduler.new Program(kind + " " + started++);
     ModelCluster cluster = cluster();
     programs.put(program, cluster);
-    var unused =
+    var _ =
         program.spawn(
             kind,
             () -> {
@@ -361,7 +361,7 @@ final class ArchiveSimulation {
   }
 
   private void backUp(BackupCatalog catalog, ModelCluster cluster) throws InterruptedException {
-    var unused =
+    var _ =
         cluster.backUp(
             catalog,
             (writer, backup) -> {

@@ -39,7 +39,7 @@ class ArchiveSimulationTest {
   void oneSeedGivesOneTrace() throws InterruptedException {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();
-    var unused = new ArchiveSimulation(Seeded.ofThisRun(), scratch, first::add).run();
+    var _ = new ArchiveSimulation(Seeded.ofThisRun(), scratch, first::add).run();
     var unusedAgain = new ArchiveSimulation(Seeded.ofThisRun(), scratch, second::add).run();
 
     assertThat(second).hasSizeGreaterThan(50).isEqualTo(first);
@@ -54,7 +54,7 @@ class ArchiveSimulationTest {
       restores += promises.restores;
       promises.findings.forEach((kind, detail) ->
           findings
-              .computeIfAbsent(kind, unused -> new ArrayList<>())
+              .computeIfAbsent(kind, _ -> new ArrayList<>())
               .add("seed " + seed + " " + detail));
     }
     findings.forEach((kind, found) ->

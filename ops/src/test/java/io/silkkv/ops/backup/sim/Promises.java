@@ -180,7 +180,7 @@ final class Promises {
 
   /** Restores the ends of all offered spans, a time within each, and the latest point. */
   void checkOffers(List<ModelCluster> clusters) {
-    var unused =
+    var _ =
         observe(catalog -> {
           for (TimelineSpan offer : offers(catalog)) {
             long millis = Duration.between(offer.from(), offer.to()).toMillis();
@@ -245,7 +245,7 @@ final class Promises {
 
   /** Once all is calm, the present must be restorable. */
   void checkFresh(ModelCluster cluster, String prefix, String kind) {
-    var unused =
+    var _ =
         observe(catalog -> {
           try (var chosen = choose(catalog, cluster.incarnationId, null)) {
             Instant moment = cut(chosen.source().access()).moment();

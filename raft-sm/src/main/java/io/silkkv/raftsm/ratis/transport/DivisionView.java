@@ -73,6 +73,7 @@ final class DivisionView implements Leadership {
     return m == null ? List.of() : m.previous;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private @Nullable Members members() {
     RaftServer.Division d = division();
     if (d == null) {

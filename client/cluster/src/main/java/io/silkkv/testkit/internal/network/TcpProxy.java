@@ -355,6 +355,7 @@ public final class TcpProxy implements Network, DegradableNetwork, AutoCloseable
     });
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void move(Pipe pipe) {
     try {
       LinkState link = link(pipe);
@@ -405,6 +406,7 @@ public final class TcpProxy implements Network, DegradableNetwork, AutoCloseable
   }
 
   /** Ends a connection with both directions. */
+  @SuppressWarnings("ReferenceEquality")
   private void drop(Pipe pipe) {
     pipes.removeIf(other -> other.source() == pipe.source() || other.source() == pipe.sink());
     close(pipe.source());

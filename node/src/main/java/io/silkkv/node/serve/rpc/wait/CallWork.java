@@ -114,22 +114,23 @@ public record CallWork(
 
   /** Answers or retries a call whose work has thrown. */
   public void failed(PendingCall call, long shardId, RuntimeException failure) {
-    if (failure instanceof CallRefusedException refused) {
-      call.fail(refused.error());
-    } else if (failure instanceof OverdueKeyException overdue) {
-      locator.awaitTime(call, overdue.leader());
-    } else if (failure instanceof CorruptionException damage) {
-      LOG.error("Shard {}: a read met damaged data", shardId, damage);
-      health.corrupt(shardId, damage);
-      call.fail(CallErrors.ofRead(damage, shardId));
-    } else if (failure instanceof EngineClosedException) {
-      locator.notServed(call, shardId, CallErrors.ofClosed(shardId));
-    } else {
-      LOG.warn("Shard {}: a call failed", shardId, failure);
-      call.fail(
-          call.isWrite()
-              ? CallErrors.internal(call, "a write")
-              : CallErrors.ofRead(failure, shardId));
+    switch (failure) {
+      case CallRefusedException refused -> call.fail(refused.error());
+      case OverdueKeyException overdue -> locator.awaitTime(call, overdue.leader());
+      case CorruptionException damage -> {
+        LOG.error("Shard {}: a read met damaged data", shardId, damage);
+        health.corrupt(shardId, damage);
+        call.fail(CallErrors.ofRead(damage, shardId));
+      }
+      case EngineClosedException _ ->
+          locator.notServed(call, shardId, CallErrors.ofClosed(shardId));
+      default -> {
+        LOG.warn("Shard {}: a call failed", shardId, failure);
+        call.fail(
+            call.isWrite()
+                ? CallErrors.internal(call, "a write")
+                : CallErrors.ofRead(failure, shardId));
+      }
     }
   }
 

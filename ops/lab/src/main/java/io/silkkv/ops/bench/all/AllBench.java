@@ -33,7 +33,7 @@ public record AllBench(List<String> sections, boolean trial, Pages pages) {
 
   public Result run(Bench bench) throws IOException, InterruptedException {
     // A missing marker must not be found an hour later.
-    var unused = new Pages(pages.checkout(), pages.results().resolve("none")).filled();
+    var _ = new Pages(pages.checkout(), pages.results().resolve("none")).filled();
     checkNeeds(bench);
     List<String> missed = new ArrayList<>();
     for (String section : sections) {
@@ -55,7 +55,7 @@ public record AllBench(List<String> sections, boolean trial, Pages pages) {
     for (String section : sections) {
       try (Testbed testbed = bench.testbed("")) {
         ScenarioFile file = ScenarioFile.load(section, trial, Map.of());
-        var unused = Kinds.read(file, bench.console());
+        var _ = Kinds.read(file, bench.console());
         if (file.has("device-limit", ".*") || file.has("events", ".*disk.*")) {
           testbed.controlGroup("", testbed.ramDisk(testbed.directory().resolve("disk"), 64 << 20));
         }

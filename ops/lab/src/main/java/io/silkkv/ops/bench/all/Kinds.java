@@ -49,7 +49,7 @@ public final class Kinds {
    */
   public static Benchmark<?, ?> read(ScenarioFile file, Console console) {
     Benchmark<?, ?> benchmark = file.choice("kind", READERS).apply(file);
-    var unused = minutes(file);
+    var _ = minutes(file);
     file.refuseUnknownKeys();
     benchmark
         .scenarios()

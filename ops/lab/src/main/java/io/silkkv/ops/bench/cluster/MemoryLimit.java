@@ -46,7 +46,7 @@ public final class MemoryLimit {
   public Sampler<Long> enforce() throws IOException {
     List<Long> pids = system.pids();
     // The first one may have gigabytes to reclaim, which no load should wait for.
-    long unused = squeeze(pids);
+    long _ = squeeze(pids);
     return new Sampler<>(SQUEEZES_PER_SECOND, () -> squeeze(pids));
   }
 

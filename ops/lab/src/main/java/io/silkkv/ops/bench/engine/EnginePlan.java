@@ -117,7 +117,7 @@ public record EnginePlan(
           "rocksdb-auto must know what the device carries: give a device-limit");
     }
     // They throw for an option that the engine would refuse.
-    var unused = List.of(engine.policy(), engine.engineOptions());
+    var _ = List.of(engine.policy(), engine.engineOptions());
     return engine;
   }
 
@@ -143,7 +143,7 @@ public record EnginePlan(
             settings,
             this);
     if (ram) {
-      var unused = testbed.deviceThreads();
+      var _ = testbed.deviceThreads();
     }
     EngineRun.Calls engine = worker.as(EngineRun.Calls.class);
     if (group != null) {

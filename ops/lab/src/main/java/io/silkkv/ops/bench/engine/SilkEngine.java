@@ -187,7 +187,7 @@ final class SilkEngine implements MeasuredEngine {
     engine.write(batch, new LogPosition(1, index, sequence));
     if (engine.wantsRotation()) {
       // The listener hears of a failure.
-      CompletableFuture<LogPosition> unused = engine.rotate(NO_ATTACHMENT);
+      CompletableFuture<LogPosition> _ = engine.rotate(NO_ATTACHMENT);
     }
   }
 

@@ -111,7 +111,7 @@ final class EventClients {
   void await(String what, BooleanSupplier done) throws InterruptedException {
     Polling.find(
         what,
-        () -> Optional.of(what).filter(unused -> done.getAsBoolean()),
+        () -> Optional.of(what).filter(_ -> done.getAsBoolean()),
         testbed.bench()::nanos,
         EventScript.LIMIT_SECONDS);
   }

@@ -93,7 +93,7 @@ final class EventRunner {
     }
     prepare(fresh, event);
     // What its own prerequisite leaves behind belongs to the event.
-    boolean unused = awaitCalm(fresh);
+    boolean _ = awaitCalm(fresh);
     return fresh;
   }
 

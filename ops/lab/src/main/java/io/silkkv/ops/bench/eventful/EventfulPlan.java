@@ -134,7 +134,7 @@ public record EventfulPlan(
         event.setup() != setup
             || (!SilkVariants.isSilkKv(together.get(0)) && EtcdScript.LACKS.contains(event)));
     SystemTurn<EventCluster, Played> warmUp =
-        (cluster, unused) -> {
+        (cluster, _) -> {
           cluster.warmUp(setup);
           return List.of();
         };

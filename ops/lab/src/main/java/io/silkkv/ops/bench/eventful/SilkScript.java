@@ -275,7 +275,7 @@ final class SilkScript implements EventScript {
       KvBatch batch = KvBatch.create();
       IntStream.range(from, Math.min(keys, from + BATCH_KEYS))
           .forEach(key -> batch.put(EventClients.EXPIRING + key, "expires", left));
-      WriteResult unused = client.write(batch);
+      WriteResult _ = client.write(batch);
     }
     return clients.at(
         moment,

@@ -66,7 +66,7 @@ record CommandStore(String endpoint) implements Store {
   @Override
   public Closeable lock(String key) throws IOException {
     Process holder = start("lock", key, "--wait=0", "--", "sh", "-c", "echo; cat");
-    var unused = holder.inputReader(US_ASCII).readLine();
+    var _ = holder.inputReader(US_ASCII).readLine();
     return () -> finish(holder);
   }
 
@@ -147,7 +147,7 @@ record CommandStore(String endpoint) implements Store {
     command.environment().keySet().removeIf(name -> name.matches("SILKKV_(TOKEN|EXPECTED).*"));
     command.environment().put(ConnectionOptions.ENDPOINT_VARIABLE, endpoint);
     Process process = command.start();
-    var unused =
+    var _ =
         process
             .onExit()
             .completeOnTimeout(process, TIMEOUT.toSeconds(), TimeUnit.SECONDS)

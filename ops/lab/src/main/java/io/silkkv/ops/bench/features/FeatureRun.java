@@ -108,7 +108,7 @@ final class FeatureRun {
       case LOCK -> this::lock;
       case HASH_GET -> get(fillHash(), this::field);
       case HASH_SET -> {
-        var unused = fillHash();
+        var _ = fillHash();
         yield () -> put((key, value) -> setFields(Map.of(key, value)), this::field);
       }
       case SCRIPT -> change(() -> ((RespStore) store).script(keys));
@@ -219,7 +219,7 @@ final class FeatureRun {
 
   private Bench.Action restore(Map<String, String> stored) {
     return () -> {
-      var unused = store.backUp(task.backup());
+      var _ = store.backUp(task.backup());
       reference.deletePrefix(task.prefix());
       time(() -> ((CommandStore) store).restore(task.backup(), task.prefix()));
       checkStored(stored);

@@ -79,7 +79,7 @@ record GrpcStore(Channel channel) implements Store {
   public List<String> view(List<String> keys) {
     PinnedView view = kv().openView(OpenViewRequest.getDefaultInstance()).getView();
     List<GetResponse> read = kv().batchGet(getOf(keys).setView(view).build()).getValuesList();
-    var unused = kv().releaseView(ReleaseViewRequest.newBuilder().setView(view).build());
+    var _ = kv().releaseView(ReleaseViewRequest.newBuilder().setView(view).build());
     return read.stream().map(GrpcStore::text).toList();
   }
 

@@ -25,7 +25,7 @@ public final class Sampler<T> implements AutoCloseable {
 
   public Sampler(int perSecond, Callable<T> source) {
     this.source = source;
-    var unused =
+    var _ =
         thread.scheduleAtFixedRate(this::sample, 0, 1_000_000 / perSecond, TimeUnit.MICROSECONDS);
   }
 

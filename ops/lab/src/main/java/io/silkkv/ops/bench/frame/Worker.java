@@ -92,7 +92,7 @@ public final class Worker {
   public void awaitStart() throws IOException, InterruptedException {
     if (!constructed) {
       constructed = true;
-      Object unused = answer(Object.class);
+      Object _ = answer(Object.class);
     }
   }
 

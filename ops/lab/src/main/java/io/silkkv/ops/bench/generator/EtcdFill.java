@@ -65,7 +65,7 @@ final class EtcdFill implements AsyncLoadTarget.Puts {
     } while (!queue.isEmpty()
         && batch.size() < ClusterLoad.MAX_BATCH_KEYS
         && bytes + queue.element().bytes() <= MAX_BYTES);
-    var unused =
+    var _ =
         commit
             .apply(batch.stream().map(Waiting::put).toArray(Op[]::new))
             .whenComplete((reply, failure) -> {

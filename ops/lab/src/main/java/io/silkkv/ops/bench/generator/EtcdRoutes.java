@@ -76,7 +76,7 @@ final class EtcdRoutes {
   <T> CompletableFuture<T> send(IntFunction<CompletableFuture<T>> request) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Attempt attempt = begin(result);
-    var unused =
+    var _ =
         request
             .apply(attempt.at().index)
             .whenComplete((reply, error) -> {
@@ -121,7 +121,7 @@ final class EtcdRoutes {
       attempt.result().completeExceptionally(new IOException("silent member, or new leader"));
     }
     for (Member member : takeDueProbes(now)) {
-      var unused = probe.apply(member.index).thenAccept(status -> answered(member, status));
+      var _ = probe.apply(member.index).thenAccept(status -> answered(member, status));
     }
   }
 

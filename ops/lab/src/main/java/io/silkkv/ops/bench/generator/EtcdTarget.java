@@ -61,7 +61,7 @@ final class EtcdTarget implements ClusterTarget {
     int leader = endpoints.indexOf(ClusterTarget.awaitLeader(this::leader, nanoClock));
     this.clients = endpoints.stream().map(EtcdTarget::connect).toList();
     this.routes = new EtcdRoutes(endpoints.size(), leader, this::status, nanoClock);
-    var unused = ticker.scheduleWithFixedDelay(routes::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = ticker.scheduleWithFixedDelay(routes::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private static Client connect(String endpoint) {
@@ -74,7 +74,7 @@ final class EtcdTarget implements ClusterTarget {
             .interceptor(new AttemptDeadline())
             .build();
     // Or the first change of leader would pay for the connection.
-    var unused = client.getKVClient().get(NO_END);
+    var _ = client.getKVClient().get(NO_END);
     return client;
   }
 
@@ -116,7 +116,7 @@ final class EtcdTarget implements ClusterTarget {
       Function<KV, CompletableFuture<T>> request) {
     CompletableFuture<T> result =
         retries.call(() -> routes.send(member -> request.apply(clients.get(member).getKVClient())));
-    var unused = result.thenAccept(reply -> routes.sawTerm(reply.getHeader().getRaftTerm()));
+    var _ = result.thenAccept(reply -> routes.sawTerm(reply.getHeader().getRaftTerm()));
     return result;
   }
 

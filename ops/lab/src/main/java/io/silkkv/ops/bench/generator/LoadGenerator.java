@@ -132,7 +132,7 @@ public final class LoadGenerator {
   }
 
   public void fill(int keys, int inFlight) throws InterruptedException {
-    String unused = leader();
+    String _ = leader();
     LoadResult filled =
         new ClosedLoop(parent.nanoClock(), LoadLimits.DEFAULT)
             .run(

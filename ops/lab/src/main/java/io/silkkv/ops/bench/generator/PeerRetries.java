@@ -74,7 +74,7 @@ public final class PeerRetries {
       }
       Runnable next = () -> attempt(number + 1);
       after(ATTEMPT_TIMEOUT, next);
-      var unused =
+      var _ =
           send()
               .whenComplete((value, error) -> {
                 if (error == null) {
@@ -96,7 +96,7 @@ public final class PeerRetries {
 
     void after(Duration delay, Runnable task) {
       Future<?> pending = timer.after(delay, task);
-      var unused = result.whenComplete((value, error) -> pending.cancel(false));
+      var _ = result.whenComplete((value, error) -> pending.cancel(false));
     }
 
     void expire() {

@@ -43,7 +43,7 @@ final class RespTarget implements ClusterTarget {
   }
 
   private void serve(BlockingQueue<Call> calls, Step step) {
-    var unused =
+    var _ =
         threads.submit(() -> {
           while (true) {
             Call call = calls.take();

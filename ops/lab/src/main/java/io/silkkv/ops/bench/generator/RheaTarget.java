@@ -93,7 +93,7 @@ final class RheaTarget implements ClusterTarget {
       leaders.execute(() -> {
         try {
           for (int i = 0; i < regions; i++) {
-            Endpoint unused = leader(RheaOptions.FIRST_REGION + i);
+            Endpoint _ = leader(RheaOptions.FIRST_REGION + i);
           }
         } catch (RouteTableException e) {
           // None yet: the next call that fails asks again.

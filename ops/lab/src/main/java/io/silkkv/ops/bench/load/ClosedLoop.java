@@ -98,7 +98,7 @@ public final class ClosedLoop {
 
     void start() {
       if (driver instanceof Driver.Blocking blocking) {
-        List<Thread> unused =
+        List<Thread> _ =
             LoadThreads.start(
                 blocking.threads(), index -> chain(slots.get(index), blocking), run, ended);
       } else {
@@ -133,7 +133,7 @@ public final class ClosedLoop {
         while (next(slot)) {
           CompletableFuture<?> answer = run.start(slot, async.target());
           if (!answer.isDone()) {
-            CompletableFuture<?> unused =
+            CompletableFuture<?> _ =
                 answer.whenComplete((value, error) -> {
                   if (run.ended(slot, run.now(), error)) {
                     chain(slot, async);
@@ -142,7 +142,7 @@ public final class ClosedLoop {
             return;
           }
           // An answer that is there already is handled here: a chain must not fill the stack.
-          CompletableFuture<?> unused =
+          CompletableFuture<?> _ =
               answer.whenComplete((value, error) -> run.ended(slot, run.now(), error));
         }
       } catch (RuntimeException | Error e) {

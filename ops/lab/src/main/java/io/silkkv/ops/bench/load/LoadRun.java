@@ -182,7 +182,7 @@ final class LoadRun {
 
   /** Waits, and tells about the progress when it is time. */
   void tick(CountDownLatch done, int millis) throws InterruptedException {
-    boolean unused = done.await(millis, TimeUnit.MILLISECONDS);
+    boolean _ = done.await(millis, TimeUnit.MILLISECONDS);
     long now = now();
     untold.addAll(recorder.closeSeconds(now));
     if (now >= nextProgress) {

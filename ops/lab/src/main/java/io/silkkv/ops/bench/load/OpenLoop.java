@@ -80,7 +80,7 @@ public final class OpenLoop {
     }
     run.stop();
     // No interrupts: a system might take them amiss. A thread that it does not give back is left.
-    boolean unused = sending.done.await(JOIN_MILLIS, TimeUnit.MILLISECONDS);
+    boolean _ = sending.done.await(JOIN_MILLIS, TimeUnit.MILLISECONDS);
     run.giveUp(senders.slots());
     run.throwFatal();
     sending.countUnsent();

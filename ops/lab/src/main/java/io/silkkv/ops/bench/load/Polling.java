@@ -72,6 +72,6 @@ public final class Polling {
 
   /** A pause that an interrupt ends. */
   public static void pause(double seconds) throws InterruptedException {
-    boolean unused = new CountDownLatch(1).await((long) (seconds * NANOS), TimeUnit.NANOSECONDS);
+    boolean _ = new CountDownLatch(1).await((long) (seconds * NANOS), TimeUnit.NANOSECONDS);
   }
 }

@@ -117,7 +117,7 @@ final class Senders {
     void send(Slot slot, LoadCall call, long due, long now) {
       slot.send(call, due, now);
       CompletableFuture<?> answer = run.start(slot, target);
-      CompletableFuture<?> unused =
+      CompletableFuture<?> _ =
           answer.whenComplete((value, error) -> {
             if (run.ended(slot, run.now(), error)) {
               free.add(slot);

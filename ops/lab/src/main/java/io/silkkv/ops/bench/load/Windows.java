@@ -16,7 +16,7 @@ public final class Windows {
   private final NavigableMap<Integer, PackedHistogram> seconds = new TreeMap<>();
 
   void add(int second, Histogram latencies) {
-    seconds.computeIfAbsent(second, unused -> new PackedHistogram(DIGITS)).add(latencies);
+    seconds.computeIfAbsent(second, _ -> new PackedHistogram(DIGITS)).add(latencies);
   }
 
   /** A shorter run is one window; 0 without operations. */

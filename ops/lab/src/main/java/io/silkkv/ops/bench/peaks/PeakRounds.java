@@ -56,7 +56,7 @@ final class PeakRounds implements RateSearch.Attempts {
           .bench()
           .note("%s holds %s", cluster.system().name(), held.map(Peaks::text).orElse("no rate"));
     } else {
-      RateVerdict unused = rounds(first, first.mostRounds());
+      RateVerdict _ = rounds(first, first.mostRounds());
     }
   }
 
@@ -112,9 +112,9 @@ final class PeakRounds implements RateSearch.Attempts {
     runner.retire(name);
     cluster = runner.system(name);
     for (PeakStep part : plan.warmUp(name, pass)) {
-      PeakStep.Watched unused = part.watch(cluster);
+      PeakStep.Watched _ = part.watch(cluster);
     }
-    boolean unused = recover();
+    boolean _ = recover();
   }
 
   /**

@@ -50,8 +50,8 @@ public final class MedianRounds {
     for (Measurement round : rounds) {
       invalid.addAll(round.load().invalidBecause());
       statistics(round, key.op())
-          .forEach((metric, value) ->
-              values.computeIfAbsent(metric, unused -> new ArrayList<>()).add(value));
+          .forEach(
+              (metric, value) -> values.computeIfAbsent(metric, _ -> new ArrayList<>()).add(value));
     }
     Map<Metric, Statistic> statistics = new EnumMap<>(Metric.class);
     values.forEach((metric, list) -> statistics.put(metric, metric.join(list)));

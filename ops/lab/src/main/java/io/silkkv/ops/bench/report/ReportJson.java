@@ -58,10 +58,9 @@ public final class ReportJson {
               NAMES.getOrDefault(
                   field.getName(),
                   FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES.translateName(field)))
-          .registerTypeAdapter(Row.class, (JsonSerializer<Row>) (row, type, unused) -> row(row))
+          .registerTypeAdapter(Row.class, (JsonSerializer<Row>) (row, type, _) -> row(row))
           .registerTypeAdapter(
-              Row.class,
-              (JsonDeserializer<Row>) (json, type, unused) -> row(json.getAsJsonObject()))
+              Row.class, (JsonDeserializer<Row>) (json, type, _) -> row(json.getAsJsonObject()))
           .create();
 
   private ReportJson() {}
@@ -113,7 +112,7 @@ public final class ReportJson {
       throw new IllegalArgumentException("its format is " + format + ", not " + FORMAT);
     }
     for (String name : List.of("command", "started", "machine", "systems", "results", "series")) {
-      JsonElement unused = at(json, name);
+      JsonElement _ = at(json, name);
     }
     return GSON.fromJson(json, RunReport.class);
   }

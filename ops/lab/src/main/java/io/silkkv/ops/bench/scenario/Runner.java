@@ -94,7 +94,7 @@ public final class Runner<S, R> {
 
   private void warmUp(S system) throws IOException, InterruptedException {
     for (SystemTurn<S, ?> step : scenario.warmUp()) {
-      List<?> unused = step.play(system, 1);
+      List<?> _ = step.play(system, 1);
     }
   }
 

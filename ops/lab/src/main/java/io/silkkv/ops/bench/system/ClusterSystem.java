@@ -67,7 +67,7 @@ public interface ClusterSystem extends AutoCloseable {
   static void checkInstalled(List<String> names, Console console) {
     for (PeerProgram program : List.of(PeerProgram.ETCD, PeerProgram.REDIS)) {
       if (names.stream().anyMatch(name -> name.startsWith(program.system()))) {
-        Path unused = program.find(console.environment());
+        Path _ = program.find(console.environment());
       }
     }
   }

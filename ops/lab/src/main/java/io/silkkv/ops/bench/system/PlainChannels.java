@@ -30,7 +30,7 @@ public final class PlainChannels implements AutoCloseable {
         target ->
             NettyChannelBuilder.forTarget("dns:///" + target, credentials)
                 .maxInboundMessageSize(Limits.MESSAGE_BYTES)
-                .proxyDetector(unused -> null)
+                .proxyDetector(_ -> null)
                 .build());
   }
 

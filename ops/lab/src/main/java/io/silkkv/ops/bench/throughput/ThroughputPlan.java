@@ -76,7 +76,7 @@ public record ThroughputPlan(
           "redis is one server, with no links for rtt: leave it out of the systems");
     }
     if (plan.stages) {
-      var unused = StageCosts.jcmd();
+      var _ = StageCosts.jcmd();
     }
     Hardware hardware =
         roundTrips.isEmpty()

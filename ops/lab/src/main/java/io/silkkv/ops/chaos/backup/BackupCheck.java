@@ -124,7 +124,7 @@ public final class BackupCheck implements SideCheck {
       List<String> older = catalog.ids();
       try {
         last = Optional.of(takeAndRead());
-        var unused = new Pruning(catalog, older).run();
+        var _ = new Pruning(catalog, older).run();
       } catch (OpsException e) {
         failed.incrementAndGet();
       }

@@ -42,7 +42,7 @@ final class StridedWriter implements Runnable {
               ? KvBatch.create().ifAbsent(key)
               : KvBatch.create().ifValue(key, Long.toString(step - StridedWrites.SLOTS));
       try {
-        var unused = client.write(batch.put(key, Long.toString(step)));
+        var _ = client.write(batch.put(key, Long.toString(step)));
         acknowledged = step;
         LockSupport.parkNanos(pause.toNanos());
       } catch (KvException e) {

@@ -17,7 +17,7 @@ public final class IncidentLog {
   }
 
   public void add(Finding finding) {
-    boolean unused = incidents.offer(new Incident(nanoClock.getAsLong(), finding));
+    boolean _ = incidents.offer(new Incident(nanoClock.getAsLong(), finding));
   }
 
   public List<Incident> all() {

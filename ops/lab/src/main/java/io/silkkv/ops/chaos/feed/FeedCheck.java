@@ -171,7 +171,7 @@ public final class FeedCheck implements AutoCloseable {
         why = String.valueOf(failure.getMessage());
       }
       // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused = new CountDownLatch(1).await(200, TimeUnit.MILLISECONDS);
+      boolean _ = new CountDownLatch(1).await(200, TimeUnit.MILLISECONDS);
     }
     ledger.found(Finding.of("availability", "no progress without any fault: " + why));
     return false;

@@ -56,7 +56,7 @@ final class Watcher {
 
   /** Leaves at any point, also before it has caught up. */
   void visit() {
-    boolean unused = follow(Duration.ofMillis(200 + random.nextInt(5_000)), false);
+    boolean _ = follow(Duration.ofMillis(200 + random.nextInt(5_000)), false);
   }
 
   /** After the last write: whether it has caught up, and seen all short leases expire. */

@@ -153,7 +153,7 @@ final class ChaosWorker implements Runnable {
   private void delete(Register register) {
     long called = load.now();
     try {
-      long unused = client.delete(bytes(register.key()));
+      long _ = client.delete(bytes(register.key()));
       long ended = load.now();
       register.add(RegisterOperation.write(id, called, ended, RegisterOperation.ABSENT));
       load.successTimes().done(ended);
@@ -239,7 +239,7 @@ final class ChaosWorker implements Runnable {
     long called = load.now();
     element.addCalled(called);
     try {
-      long unused = client.put(bytes(element.key()), ChaosValues.of(number));
+      long _ = client.put(bytes(element.key()), ChaosValues.of(number));
       long ended = load.now();
       element.addDone(ended);
       generation.removable(element);
@@ -259,7 +259,7 @@ final class ChaosWorker implements Runnable {
     long called = load.now();
     element.removeCalled(called);
     try {
-      long unused = client.delete(bytes(element.key()));
+      long _ = client.delete(bytes(element.key()));
       long ended = load.now();
       element.removeDone(ended);
       load.successTimes().done(ended);

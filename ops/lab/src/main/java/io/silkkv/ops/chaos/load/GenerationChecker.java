@@ -153,7 +153,7 @@ public final class GenerationChecker implements AutoCloseable {
   /** A pause that an interrupt ends. */
   private void pause() throws InterruptedException {
     // Nobody counts it down while the thread runs.
-    boolean unused = done.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+    boolean _ = done.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private Judged judge(Over over) throws InterruptedException {

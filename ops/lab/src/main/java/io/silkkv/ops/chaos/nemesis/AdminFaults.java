@@ -111,7 +111,7 @@ final class AdminFaults {
                     + " s");
         return;
       }
-      boolean unused = step(scene, true);
+      boolean _ = step(scene, true);
       Scene.sleep(TimeUnit.MILLISECONDS.toNanos(200));
     }
   }

@@ -99,7 +99,7 @@ final class DataFaults {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       int offset = scene.random().nextInt(Math.max(1, before.length));
       byte wrong = (byte) (before[offset] ^ 1 << scene.random().nextInt(8));
-      int unused = channel.write(ByteBuffer.wrap(new byte[] {wrong}), offset);
+      int _ = channel.write(ByteBuffer.wrap(new byte[] {wrong}), offset);
       return new Damage(file, ByteBuffer.wrap(before));
     }
   }

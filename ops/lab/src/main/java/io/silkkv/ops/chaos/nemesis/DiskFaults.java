@@ -243,7 +243,7 @@ final class DiskFaults {
     Files.write(file, new byte[0]);
     long bytes = Files.getFileStore(file).getUsableSpace() - leftBytes;
     // It may fail, because the node takes space meanwhile; what it got stays.
-    int unused =
+    int _ =
         new ProcessBuilder(
                 "fallocate", "--length", Long.toString(Math.max(1, bytes)), file.toString())
             .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -75,7 +75,7 @@ final class EngineFaults {
             .collect(Collectors.toMap(EngineOptionStatus::getName, EngineOptionStatus::getValue));
     Random random = new Random(scene.random().nextLong());
     try {
-      var unused = admin.changeEngineOptions(address, SLOW);
+      var _ = admin.changeEngineOptions(address, SLOW);
       scene.note("the compactions of " + victim + " fall behind");
       long end = scene.now() + LONGEST.toNanos();
       boolean leads = true;
@@ -87,7 +87,7 @@ final class EngineFaults {
       // It is right to stay if the other replicas have fared no better.
       scene.note(leads ? "it stayed leader" : "it gave up leadership");
     } finally {
-      var unused = admin.changeEngineOptions(address, before);
+      var _ = admin.changeEngineOptions(address, before);
     }
   }
 
@@ -99,7 +99,7 @@ final class EngineFaults {
       batch.put((PREFIX + key).getBytes(StandardCharsets.UTF_8), value);
     }
     try {
-      var unused = client.write(batch);
+      var _ = client.write(batch);
     } catch (KvException.Overloaded | KvException.DeadlineExceeded expected) {
       // That is the fault.
     }

@@ -66,7 +66,7 @@ final class FillingClient {
 
   private static void shrink(Path ballast) throws IOException, InterruptedException {
     FileStore disk = Files.getFileStore(ballast.getParent());
-    long unused = DiskFaults.allocateAllBut(ballast, disk.getTotalSpace() / PARTS_OF_DISK_LEFT);
+    long _ = DiskFaults.allocateAllBut(ballast, disk.getTotalSpace() / PARTS_OF_DISK_LEFT);
   }
 
   private void fillAndEmpty(List<String> victims) throws IOException, InterruptedException {
@@ -82,7 +82,7 @@ final class FillingClient {
     } else if (!eventually(this::put)) {
       scene.supervisor().finding("the disks of " + victims + " stay full after a delete");
     }
-    boolean unused = eventually(this::deleteAll);
+    boolean _ = eventually(this::deleteAll);
     for (String victim : victims) {
       if (!scene.cluster().isAlive(victim)) {
         String words = scene.cluster().lastWords(victim);

@@ -114,7 +114,7 @@ public final class Scene {
   /** Waits; an interrupt ends it. */
   static void sleep(long nanos) throws InterruptedException {
     // Nobody counts it down: this is a pause that an interrupt ends.
-    boolean unused = new CountDownLatch(1).await(nanos, TimeUnit.NANOSECONDS);
+    boolean _ = new CountDownLatch(1).await(nanos, TimeUnit.NANOSECONDS);
   }
 
   /** The end of a time drawn like that of {@link #hold}. */

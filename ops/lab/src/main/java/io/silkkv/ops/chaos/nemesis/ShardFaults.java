@@ -83,7 +83,7 @@ final class ShardFaults {
           silent,
           () -> {
             request();
-            var unused = awaitRest(ANSWERS_HELD);
+            var _ = awaitRest(ANSWERS_HELD);
           });
     } else {
       request();

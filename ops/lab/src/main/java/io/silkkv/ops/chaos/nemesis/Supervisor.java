@@ -82,7 +82,7 @@ public final class Supervisor implements AutoCloseable {
     this.watch =
         Executors.newScheduledThreadPool(
             2, new ThreadFactoryBuilder().setNameFormat("chaos-watch").setDaemon(true).build());
-    var unused =
+    var _ =
         watch.scheduleWithFixedDelay(
             this::restartEnded, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
     var unusedToo =

@@ -35,7 +35,7 @@ final class SdkActions {
       String key = Slots.key(change.from());
       String value = Long.toString(change.value());
       Duration ttl = Duration.ofMillis(change.ttlMillis());
-      var unused =
+      var _ =
           switch (change.kind()) {
             case PUT -> ttl.isZero() ? batch.put(key, value) : batch.put(key, value, ttl);
             case DELETE -> batch.delete(key);

@@ -283,6 +283,6 @@ public final class ChaosRun {
 
   /** Ends early when faults are to end. */
   private void pause(Duration length) throws InterruptedException {
-    boolean unused = enough.await(length.toNanos(), TimeUnit.NANOSECONDS);
+    boolean _ = enough.await(length.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

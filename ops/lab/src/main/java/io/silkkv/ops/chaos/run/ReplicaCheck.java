@@ -85,7 +85,7 @@ final class ReplicaCheck {
           return List.of();
         }
         // Nobody counts it down: this is a pause that an interrupt ends.
-        boolean unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        boolean _ = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
       }
     }
     String limit = CATCH_UP.toSeconds() + " s without load";

@@ -62,7 +62,7 @@ final class ResourceWatch implements AutoCloseable {
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
             new ThreadFactoryBuilder().setNameFormat("chaos-resources").setDaemon(true).build());
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             this::round, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
   }

@@ -42,8 +42,7 @@ final class Stages implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(
                 new ThreadFactoryBuilder().setNameFormat("chaos-stages").setDaemon(true).build()));
     long nanos = period.toNanos();
-    var unused =
-        stages.timer.scheduleWithFixedDelay(stages::tick, nanos, nanos, TimeUnit.NANOSECONDS);
+    var _ = stages.timer.scheduleWithFixedDelay(stages::tick, nanos, nanos, TimeUnit.NANOSECONDS);
     return stages;
   }
 

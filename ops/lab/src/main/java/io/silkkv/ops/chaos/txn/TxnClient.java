@@ -45,7 +45,7 @@ final class TxnClient {
     if (call.isLast() && outcome == WriteOutcome.COMMITTED) {
       KvBatch deletes = KvBatch.create();
       call.keys().forEach(deletes::delete);
-      WriteOutcome unused = outcome(() -> client.commit(deletes).applied());
+      WriteOutcome _ = outcome(() -> client.commit(deletes).applied());
     }
   }
 

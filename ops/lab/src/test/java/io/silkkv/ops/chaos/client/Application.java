@@ -100,7 +100,7 @@ public final class Application {
   /** Every call must end, with an answer or with an error that a fault explains. */
   <T> void expect(CompletableFuture<T> call, Consumer<T> answered, Consumer<KvException> failed) {
     unanswered++;
-    var unused =
+    var _ =
         call.whenComplete((answer, thrown) -> {
           unanswered--;
           // The host reports what a check throws. The future would swallow it.

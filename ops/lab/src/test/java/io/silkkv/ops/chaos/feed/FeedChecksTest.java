@@ -21,7 +21,7 @@ class FeedChecksTest {
   void concurrentAndUnknownIncrementsAreNoFinding() {
     long first = tally.calling();
     long second = tally.calling();
-    long unused = tally.calling();
+    long _ = tally.calling();
     tally.returned(second, 3);
     tally.returned(first, 1);
     tally.ended(3);

@@ -29,7 +29,7 @@ class TransactionWorkloadsTest {
 
   @Test
   void aStoreThatOnlyChecksWrittenKeysIsFound() {
-    var unused = runLists(false);
+    var _ = runLists(false);
     assertThat(findings)
         .extracting(Finding::text)
         .isNotEmpty()

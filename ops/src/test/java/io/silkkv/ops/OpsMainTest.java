@@ -78,6 +78,7 @@ class OpsMainTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       value = {
         "up --nodes none|'none' is not an int",

@@ -131,7 +131,7 @@ final class JsonDocument implements RecordSource {
         yield record;
       }
       case DUMP -> {
-        dumpMember(json.nextName());
+        dumpMember(JsonRecord.text(json));
         yield null;
       }
     };
@@ -161,7 +161,7 @@ final class JsonDocument implements RecordSource {
     JsonRecord.begin(json);
     JsonRecord record = new JsonRecord(members);
     if (json.hasNext()) {
-      String name = json.nextName();
+      String name = JsonRecord.text(json);
       if (DUMP_MEMBERS.contains(name) && members.equals(Dialect.Columns.UNCHOSEN)) {
         inside = Inside.DUMP;
         dumpKeys = 0;

@@ -92,7 +92,7 @@ final class JsonRecord {
     begin(json);
     JsonRecord record = new JsonRecord(Dialect.Columns.UNCHOSEN);
     while (json.hasNext()) {
-      String name = json.nextName();
+      String name = text(json);
       if (name.equals("key") || name.equals("value")) {
         record.readMember(name + "_base64", json);
       } else if (!name.equals("lease")) {
@@ -113,7 +113,7 @@ final class JsonRecord {
   /** Reads the remaining members and leaves the object. */
   KeyValue readRest(JsonReader json) throws IOException, UnreadableLineException {
     while (json.hasNext()) {
-      readMember(json.nextName(), json);
+      readMember(text(json), json);
     }
     json.endObject();
     if (fault != null) {
@@ -136,7 +136,7 @@ final class JsonRecord {
       return;
     }
     JsonToken type = json.peek();
-    String text = type == JsonToken.STRING ? json.nextString() : compact(json);
+    String text = type == JsonToken.STRING ? text(json) : compact(json);
     try {
       if (Expiry.FIELDS.contains(name)) {
         if (type != JsonToken.NULL) {
@@ -264,13 +264,25 @@ final class JsonRecord {
           json.nextNull();
           out.nullValue();
         }
-        case NAME -> out.name(json.nextName());
-        case STRING -> out.value(json.nextString());
+        case NAME -> out.name(text(json));
+        case STRING -> out.value(text(json));
         case NUMBER -> out.jsonValue(json.nextString());
         case BOOLEAN -> out.value(json.nextBoolean());
         case END_DOCUMENT -> throw new EOFException();
       }
     } while (depth > 0);
     return text.toString();
+  }
+
+  /**
+   * The next name or string. A strict reader would give up the whole file at a lone surrogate,
+   * which is the fault of one record.
+   */
+  static String text(JsonReader json) throws IOException {
+    boolean isName = json.peek() == JsonToken.NAME;
+    json.setStrictness(Strictness.LEGACY_STRICT);
+    String text = isName ? json.nextName() : json.nextString();
+    json.setStrictness(Strictness.STRICT);
+    return text;
   }
 }

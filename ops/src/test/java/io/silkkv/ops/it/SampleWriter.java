@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Writes all samples with this build, and stores them under its version in {@code
- * ops/src/test/data}. No tier runs it; CONTRIBUTING.md has its command.
+ * ops/src/test/data}. No tier runs it; .github/CONTRIBUTING.md has its command.
  */
 class SampleWriter {
   /** These name the machine, expire, or are made anew at each start. */

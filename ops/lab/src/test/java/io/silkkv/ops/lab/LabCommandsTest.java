@@ -40,6 +40,7 @@ class LabCommandsTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       value = {
         "bench|name a command",

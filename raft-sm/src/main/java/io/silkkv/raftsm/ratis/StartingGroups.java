@@ -99,5 +99,6 @@ public final class StartingGroups {
     if (own.ban().lossAccepted()) {
       own.members().backdate(log.path());
     }
+    own.members().hideFromRatis(log.path());
   }
 }

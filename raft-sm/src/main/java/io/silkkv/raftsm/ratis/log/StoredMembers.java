@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The file in which Ratis keeps who the members of a group are, {@code raft-meta.conf}: the log
  * entry that said so, without a checksum. When the disk is full, Ratis destroys it as it does
- * {@link RaftMeta}, says so in the log only, and goes on; and it never syncs the directory.
+ * {@link RaftMeta}; and it never syncs the directory.
  *
  * <p>The entry is in the log until the log is purged. So before a snapshot that would purge it is
  * reported to Ratis, this class checks that the file is intact and durable, and writes it itself
@@ -35,11 +35,18 @@ import org.slf4j.LoggerFactory;
  * <p>A second copy lies with the {@link LogEndMarker}: a leader does not send the members again to
  * a replica whose engine is past their entry.
  *
+ * <p>Ratis does not start with a file that is damaged or {@linkplain #backdate backdated}. Such a
+ * file is {@linkplain #hideFromRatis renamed}, and counts here until Ratis' own exists again.
+ *
  * <p>Thread-safe.
  */
 public final class StoredMembers {
   private static final Logger LOG = LoggerFactory.getLogger(StoredMembers.class);
   private static final String NAME = "raft-meta.conf";
+  private static final String HIDDEN = NAME + ".hidden";
+
+  /** Where Ratis keeps the members that a group was added with, until it applies others. */
+  private static final String FIRST_MEMBERS = "raft-meta.bootstrap";
 
   /** By term first: members that came with a checkpoint may never have been committed. */
   static final Comparator<LogEntryProto> AGE =
@@ -112,6 +119,7 @@ public final class StoredMembers {
         files.syncDirectory(log);
       }
       update(copy, entry);
+      delete(files, log.resolve(HIDDEN));
       failed = false;
       // Should Ratis have written meanwhile, it says so afterwards.
       return wanted.compareAndSet(entry, null);
@@ -138,12 +146,12 @@ public final class StoredMembers {
     if (flushed != null && (there == null || there.getIndex() < flushed.getIndex())) {
       write(files, directory, flushed);
       LOG.warn("{} is written again from entry {}", file(directory), flushed.getIndex());
-    } else if (there == null && files.exists(file(directory))) {
+    } else if (there == null && files.exists(current(files, directory))) {
       if (!check.tellsMembers()) {
         throw LogDamagedException.members(file(directory));
       }
-      files.delete(file(directory));
-      files.syncDirectory(directory);
+      delete(files, directory.resolve(HIDDEN));
+      delete(files, file(directory));
     }
   }
 
@@ -160,6 +168,19 @@ public final class StoredMembers {
       LogEntryProto earlier = entry.toBuilder().setIndex(-1).build();
       write(files, copy, earlier);
       write(files, log, earlier);
+    }
+  }
+
+  /**
+   * Takes from Ratis what it would refuse to start with. That includes its record of the first
+   * members, which a full disk may have destroyed: the node gives them again.
+   */
+  public void hideFromRatis(Path log) throws IOException {
+    delete(files, log.resolve(FIRST_MEMBERS));
+    LogEntryProto entry = read(files, log);
+    if (files.exists(file(log)) && (entry == null || entry.getIndex() < 0)) {
+      files.rename(file(log), log.resolve(HIDDEN));
+      files.syncDirectory(log);
     }
   }
 
@@ -181,9 +202,21 @@ public final class StoredMembers {
     return directory.resolve(NAME);
   }
 
+  /** Ratis' file, or else the hidden one. */
+  private static Path current(FileSystem files, Path directory) throws IOException {
+    return files.exists(file(directory)) ? file(directory) : directory.resolve(HIDDEN);
+  }
+
+  private static void delete(FileSystem files, Path path) throws IOException {
+    if (files.exists(path)) {
+      files.delete(path);
+      files.syncDirectory(path.resolveSibling(""));
+    }
+  }
+
   /** What the file holds; null when it is missing or damaged. */
   static @Nullable LogEntryProto read(FileSystem files, Path directory) throws IOException {
-    Path path = file(directory);
+    Path path = current(files, directory);
     if (!files.exists(path)) {
       return null;
     }

@@ -121,4 +121,27 @@ class StoredMembersTest {
     assertThat(members.durable()).isTrue();
     assertThat(StoredMembers.read(disk.crashCloneLosingAll(), LogFiles.LOG)).isEqualTo(next);
   }
+
+  @Test
+  void whatRatisWouldRefuseIsHiddenFromItAndStillCounts() throws IOException {
+    StoredMembers members = new StoredMembers(disk, Path.of("/witness"));
+    Path first = FILE.resolveSibling("raft-meta.bootstrap");
+    log.put(first, NOTHING);
+    log.closed(100, 109);
+    stored(LogFiles.configurationEntry(7, "n1").toByteArray());
+    members.hideFromRatis(LogFiles.LOG);
+    assertThat(disk.exists(FILE)).isTrue();
+    assertThat(disk.exists(first)).isFalse();
+
+    LogEntryProto backdated = LogFiles.configurationEntry(-1, "n2");
+    stored(backdated.toByteArray());
+    members.hideFromRatis(LogFiles.LOG);
+    assertThat(disk.exists(FILE)).isFalse();
+    assertThat(StoredMembers.read(disk, LogFiles.LOG)).isEqualTo(backdated);
+
+    stored(NOTHING);
+    members.hideFromRatis(LogFiles.LOG);
+    assertThat(disk.exists(FILE)).isFalse();
+    assertThatThrownBy(() -> prepare(109)).isInstanceOf(LogDamagedException.class);
+  }
 }

@@ -4,6 +4,7 @@ import static io.silkkv.raftsm.ratis.plain.PlainRatis.entry;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.silkkv.engine.testkit.Needs;
@@ -221,7 +222,7 @@ class RatisFaultsTest {
 
   @Test
   @Needs(Tool.ROOT)
-  void aFullDiskDestroysTheStoredMembersAndTheServerGoesOn() throws Exception {
+  void aFullDiskDestroysTheStoredMembers() throws Exception {
     try (SmallDisk disk = new SmallDisk(directory, 1)) {
       n1.start();
       RaftServer.Division division = n1.division();
@@ -232,11 +233,13 @@ class RatisFaultsTest {
       assertThat(members).isNotEmptyFile();
       disk.fill();
 
-      assertThat(n1.accepts("n2", 1, 1, second)).isTrue();
+      // The server closes, perhaps before it has answered.
+      catchThrowable(() -> n1.accepts("n2", 1, 1, second));
 
-      String fixed = fixed("StoredMembers.durable, if Ratis also syncs the rename");
-      await(fixed).atMost(HANG).until(() -> division.getInfo().getLastAppliedIndex() == 1);
-      assertThat(members).as(fixed + " and stops at a failed write").isEmptyFile();
+      await().atMost(HANG).until(() -> !division.getInfo().isAlive());
+      assertThat(members)
+          .as(fixed("StoredMembers.durable, if Ratis also syncs the rename"))
+          .isEmptyFile();
     }
   }
 
@@ -335,6 +338,8 @@ class RatisFaultsTest {
 
   @Test
   void anIdleLeaderServesReadsWithoutAMajority() throws IOException {
+    // Else Ratis logs its commit index, and so is not idle yet.
+    Log.setLogMetadataEnabled(n1.properties(), false);
     lead(new Echo());
     assertThat(read()).succeedsWithin(HANG).returns(true, RaftClientReply::isSuccess);
 

@@ -341,6 +341,8 @@ class RatisFaultsTest {
     // Else Ratis logs its commit index, and so is not idle yet.
     Log.setLogMetadataEnabled(n1.properties(), false);
     lead(new Echo());
+    // Twice, because Ratis answers a read before it notes the confirmed index.
+    assertThat(read()).succeedsWithin(HANG).returns(true, RaftClientReply::isSuccess);
     assertThat(read()).succeedsWithin(HANG).returns(true, RaftClientReply::isSuccess);
 
     n1.peers().answerAppends(Answer.NONE);

@@ -22,7 +22,7 @@ class NodeJsIT {
     assertThat(example.resolve("package-lock.json")).content().doesNotContain("\"resolved\"");
     assertThat(example.resolve("example.js"))
         .content()
-        .contains(Manual.example("grpc.md", "Its calls"));
+        .contains(Manual.example("grpc.md", "Calls of the Node.js client"));
     try (TestCluster cluster = RestoreIT.cluster(dir.resolve("cluster"), 3, 1)) {
       String endpoints = String.join(",", cluster.local().spec().endpoints());
       String shown = Manual.example("grpc.md", "Node.js");

@@ -35,7 +35,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("kubernetes.md#Replace a volume", "KubernetesIT"),
               entry("getting-started.md#The release archive", "FreshCloneIT"),
               entry("grpc.md#Node.js", "NodeJsIT"),
-              entry("grpc.md#Its calls", "NodeJsIT"),
+              entry("grpc.md#Calls of the Node.js client", "NodeJsIT"),
               entry("java-client.md#From the archive", "ReleaseIT"),
               entry("restore.md#Restore a point in time", "PointInTimeIT"),
               entry("runbooks.md#Someone deleted a prefix at 14:07", "PointInTimeIT"),

@@ -234,7 +234,7 @@ class RatisFaultsTest {
       disk.fill();
 
       // The server closes, perhaps before it has answered.
-      catchThrowable(() -> n1.accepts("n2", 1, 1, second));
+      var _ = catchThrowable(() -> n1.accepts("n2", 1, 1, second));
 
       await().atMost(HANG).until(() -> !division.getInfo().isAlive());
       assertThat(members)

@@ -135,9 +135,23 @@ public final class OpsMain {
   }
 
   private static int runCommand(Console console, String[] args) {
-    Supplier<Object> named = standalone(console).get(args[0]);
-    return (named == null ? commandLine(console) : only(console, args[0], named.get()))
-        .execute(args);
+    return commandsFor(args[0], console).execute(args);
+  }
+
+  /**
+   * No more commands than the named one needs. That saves time, and a worker of the benchmarks runs
+   * with a peer's older protobuf, on which our messages cannot even be loaded.
+   */
+  private static CommandLine commandsFor(String name, Console console) {
+    Supplier<Object> named = standalone(console).get(name);
+    if (named != null) {
+      return only(console, name, named.get());
+    }
+    CommandLine added = new CommandLine(new OpsMain());
+    ServiceLoader.load(CommandSet.class).forEach(set -> set.addTo(added, console));
+    return added.getSubcommands().containsKey(name)
+        ? configure(added, console)
+        : commandLine(console);
   }
 
   /** An unknown option needs the other subcommands after all, because one of them may have it. */

@@ -74,6 +74,7 @@
 
     <!-- Tests -->
     <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <byte-buddy.version>1.18.18</byte-buddy.version>
@@ -544,6 +545,14 @@
         <groupId>org.jetbrains.kotlinx</groupId>
         <artifactId>lincheck-jvm</artifactId>
         <version>${lincheck.version}</version>
+      </dependency>
+      <!-- Lincheck's own cannot read the classes of Java 25. -->
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-bom</artifactId>
+        <version>${asm.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <!-- Puts known bugs into nodes of tests, so that the product needs no switch for them. -->
       <dependency>

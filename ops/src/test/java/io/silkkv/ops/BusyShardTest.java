@@ -56,7 +56,7 @@ class BusyShardTest {
           GetShardMapResponse.newBuilder()
               .setNodeId("n1")
               .setMap(ShardMap.initial(new UUID(7, 0), List.of(self), List.of()).toProto());
-      out.onNext(answer.addLeaders(ShardLeader.newBuilder().setShardId(1).setNodeId("n1")).build());
+      out.onNext(answer.addLeaders(ShardLeader.newBuilder().setGroup(1).setNodeId("n1")).build());
       out.onCompleted();
     }
 

@@ -163,15 +163,6 @@ class FollowFaultsIT {
             .ends(0, "");
         running.nextPoint();
         assertThat(running.output()).contains("was deleted; restore points have a gap");
-
-        cluster.embedded().stop("n3");
-        Files.createFile(
-            Files.createDirectories(dir.resolve("cluster/n3/data/shards/2/vote-ban"))
-                .resolve("accept-loss"));
-        cluster.embedded().start(List.of("n3"));
-        TestCluster.within(TestCluster.START_LIMIT)
-            .until(running::output, text -> text.contains("a loss was accepted"));
-        running.nextPoint();
       }
       cluster.embedded().close();
       cluster.embedded().start(cluster.local().spec().nodeIds());
@@ -179,6 +170,16 @@ class FollowFaultsIT {
       try (Following again = new Following(backups, cluster)) {
         silkkv("backup", "export", backups, "--at", again.nextPoint()).ends(0, "after all that");
         assertThat(again.output()).contains("all nodes have restarted", "base backup 2");
+
+        // Last, because the group may end its watches at any later time.
+        cluster.embedded().stop("n3");
+        Files.createFile(
+            Files.createDirectories(dir.resolve("cluster/n3/data/shards/2/vote-ban"))
+                .resolve("accept-loss"));
+        cluster.embedded().start(List.of("n3"));
+        TestCluster.within(TestCluster.START_LIMIT)
+            .until(again::output, text -> text.contains("a loss was accepted"));
+        again.nextPoint();
       }
     }
   }

@@ -138,7 +138,8 @@ class MembershipIT {
       lost.kill();
       cluster.local().wipe("n1");
       awaitCalls(load, 200);
-      assertThatThrownBy(() -> cluster.restart("n1")).hasMessageContaining("cluster.join=true");
+      assertThatThrownBy(() -> cluster.restart("n1"))
+          .hasMessageContaining("cluster.bootstrap=true");
 
       cluster.rejoin("n1");
 

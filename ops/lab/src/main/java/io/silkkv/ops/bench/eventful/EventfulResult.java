@@ -56,7 +56,7 @@ public record EventfulResult(
     return new Document()
         .table(sheet)
         .paragraph(
-            "Figures are worst windows, but for the slowest call of all samples. One without a range is a single sample.")
+            "Figures are the highest p99 of any ten seconds, except for the slowest call. One without a range is a single sample.")
         .plot(
             Plot.latencies(
                 "worst-windows.svg",

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public record Curve(RunReport report, List<Step> steps) {
   /** Stands below the {@link #table}s. */
   static final String LEGEND =
-      "Figures are worst windows in ms, of puts or of gets, whichever are higher. ✗ marks a rate that was not held.";
+      "Figures are the highest p99 of any ten seconds, in ms, of puts or of gets. ✗ marks a rate that was not held.";
 
   private static final Pattern LOAD = Pattern.compile("-(\\d+)/s-(\\d+)B(?:-batch(\\d+))?");
 

@@ -100,17 +100,19 @@ public final class AdminClient implements AutoCloseable {
 
   /** For the cluster of the first endpoint that answers. */
   public AdminClient(List<String> endpoints, Duration deadline, Credentials credentials) {
-    this(endpoints, deadline, credentials, new ClusterPin(), false);
+    this(endpoints, deadline, Duration.ZERO, credentials, new ClusterPin(), false);
   }
 
   /**
    * @param endpoints host:port of nodes; the first that answers is asked for the shard map
    * @param deadline of each call
+   * @param patience for how long the endpoints may all be down before the first answer
    * @param endpointsOnly whether other nodes are called only through a relay
    */
   public AdminClient(
       List<String> endpoints,
       Duration deadline,
+      Duration patience,
       Credentials credentials,
       ClusterPin cluster,
       boolean endpointsOnly) {
@@ -118,7 +120,7 @@ public final class AdminClient implements AutoCloseable {
     this.routes =
         new NodeRoutes(
             List.copyOf(endpoints), briefly(QUICK_MILLIS), credentials, cluster, endpointsOnly);
-    this.maps = new MapLookup(List.copyOf(endpoints), deadline, routes);
+    this.maps = new MapLookup(List.copyOf(endpoints), deadline, patience, routes);
   }
 
   /**

@@ -73,7 +73,8 @@ public final class ConnectionOptions {
       paramLabel = "SECONDS",
       converter = Units.Seconds.class,
       description =
-          "How long a call may take with all its attempts (default: 5, resp: 10, load: 60).")
+          "How long a call may take with all its attempts (default: 5, resp: 10, load: 60). If it"
+              + " is given, every command waits that long for a cluster to start.")
   private double deadlineSeconds;
 
   @Mixin private CredentialOptions credentialOptions = new CredentialOptions();
@@ -220,8 +221,18 @@ public final class ConnectionOptions {
     return admin(deadline(defaultSeconds));
   }
 
+  /** It waits for a cluster to start only if {@code --deadline} is given. */
   public AdminClient admin(Duration deadline) {
-    return new AdminClient(endpoints(), deadline, credentials(), pin(), endpointsOnly());
+    return admin(deadline, deadlineSeconds == 0 ? Duration.ZERO : deadline(0));
+  }
+
+  private AdminClient admin(Duration deadline, Duration patience) {
+    return new AdminClient(endpoints(), deadline, patience, credentials(), pin(), endpointsOnly());
+  }
+
+  /** A client that tells at once when no node is up. */
+  public AdminClient prober(Duration deadline) {
+    return admin(deadline, Duration.ZERO);
   }
 
   /**
@@ -230,7 +241,7 @@ public final class ConnectionOptions {
    * @throws OpsException when all are down or refuse
    */
   public void probe() {
-    try (AdminClient admin = admin(PROBE_DEADLINE)) {
+    try (AdminClient admin = prober(PROBE_DEADLINE)) {
       var _ = admin.map();
     }
   }

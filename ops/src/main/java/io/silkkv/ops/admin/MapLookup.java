@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,8 +55,12 @@ final class MapLookup {
   /** Between searches: commands poll while a group has no leader. */
   private static final long SEARCH_PAUSE_SECONDS = 5;
 
+  /** Between two rounds over the endpoints, while none has answered yet. */
+  private static final Duration START_PAUSE = Duration.ofMillis(250);
+
   private final List<String> endpoints;
   private final Duration deadline;
+  private final Deadline patience;
   private final NodeRoutes routes;
 
   /** The endpoint that answered last. Written by any thread. */
@@ -64,9 +69,13 @@ final class MapLookup {
   /** Written by any thread. */
   private volatile Deadline nextSearch = Deadline.after(0, TimeUnit.SECONDS);
 
-  MapLookup(List<String> endpoints, Duration deadline, NodeRoutes routes) {
+  /**
+   * @param patience for how long from now on the first answer of a node is awaited
+   */
+  MapLookup(List<String> endpoints, Duration deadline, Duration patience, NodeRoutes routes) {
     this.endpoints = endpoints;
     this.deadline = deadline;
+    this.patience = Deadline.after(patience.toNanos(), TimeUnit.NANOSECONDS);
     this.routes = routes;
   }
 
@@ -75,7 +84,7 @@ final class MapLookup {
    * @throws OpsException when no node answers, or none with that version
    */
   ClusterMap newest(long least) {
-    Asked first = firstAnswer(quickest);
+    Asked first = awaitAnswer();
     MapSurvey survey = survey(first.address(), first.answer(), least);
     if (survey.firstSeemsCutOff()
         && (routes.isEndpointsOnly() || mayHideOthers(first))
@@ -87,6 +96,25 @@ final class MapLookup {
       throw new OpsException(ExitCode.UNAVAILABLE, "no node that answers knows of the change yet");
     }
     return survey.result();
+  }
+
+  /** Nodes that are starting refuse connections, so all endpoints are asked again and again. */
+  private Asked awaitAnswer() {
+    while (true) {
+      try {
+        return firstAnswer(quickest);
+      } catch (OpsException e) {
+        if (e.exitCode() != ExitCode.UNAVAILABLE
+            || !quickest.isEmpty()
+            || patience.isExpired()
+            || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+      }
+      LockSupport.parkNanos(START_PAUSE.toNanos());
+      // Otherwise gRPC would back off for ever longer.
+      endpoints.forEach(routes::reconnect);
+    }
   }
 
   private static boolean mayHideOthers(Asked endpoint) {

@@ -37,7 +37,6 @@ import picocli.CommandLine.Option;
 public final class DemoCommand implements Callable<Integer> {
   private static final int FIRST_PORT = 7500;
   private static final long FIRST_DATA_SHARD = 2;
-  private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
 
   private final Console console;
@@ -53,7 +52,8 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Keep data and logs there (default: a temporary directory, deleted).")
+      description =
+          "Keep data and logs there (default: a temporary directory, deleted on success).")
   private @Nullable Path dir;
 
   public DemoCommand(Console console) {
@@ -70,6 +70,7 @@ public final class DemoCommand implements Callable<Integer> {
       throw new OpsException(ExitCode.BAD_INPUT, dir + " exists; name a new directory");
     }
     Path root = dir == null ? Files.createTempDirectory("silkkv-demo-") : dir;
+    boolean complete;
     try (LocalCluster cluster =
         LocalCluster.open(
             root,
@@ -79,16 +80,16 @@ public final class DemoCommand implements Callable<Integer> {
       Thread hook = new Thread(() -> killAll(cluster), "kill-nodes");
       Runtime.getRuntime().addShutdownHook(hook);
       say("starting three nodes in %s", root);
-      cluster.start(List.of(), LIMIT);
-      boolean complete = run(cluster);
+      cluster.start(List.of(), UpCommand.START_LIMIT);
+      complete = run(cluster);
       cluster.stop();
       Runtime.getRuntime().removeShutdownHook(hook);
-      return complete ? ExitCode.OK : ExitCode.NOT_FOUND;
-    } finally {
-      if (dir == null) {
-        LocalCluster.deleteTree(root);
-      }
     }
+    // After a failure, the nodes' logs are all that can explain it.
+    if (complete && dir == null) {
+      LocalCluster.deleteTree(root);
+    }
+    return complete ? ExitCode.OK : ExitCode.NOT_FOUND;
   }
 
   private boolean run(LocalCluster cluster) throws IOException, InterruptedException {
@@ -144,7 +145,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   private void awaitCaughtUp(LocalCluster cluster, AdminClient admin, String victim)
       throws IOException, InterruptedException {
-    cluster.node(victim).awaitReady(LIMIT);
+    cluster.node(victim).awaitReady(UpCommand.START_LIMIT);
     say("%s is back and has caught up", victim);
     say("the leader is now %s", admin.leader(FIRST_DATA_SHARD).orElse("unknown"));
   }

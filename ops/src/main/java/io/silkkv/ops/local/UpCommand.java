@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     description = "Creates or restarts a cluster on this machine, and runs it until Ctrl-C.",
     mixinStandardHelpOptions = true)
 public final class UpCommand implements Callable<Integer> {
-  private static final Duration START_LIMIT = Duration.ofMinutes(2);
+  static final Duration START_LIMIT = Duration.ofMinutes(2);
 
   private final Console console;
 

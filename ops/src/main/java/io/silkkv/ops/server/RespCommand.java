@@ -221,7 +221,7 @@ public final class RespCommand implements Callable<Integer> {
   /** A cluster that stays away is no reason to end: the gateway may have been started first. */
   private void awaitCluster(Login login) {
     long end = console.nanoClock().getAsLong() + Duration.ofSeconds(DEADLINE_SECONDS).toNanos();
-    try (AdminClient admin = cluster.admin(PROBE_DEADLINE)) {
+    try (AdminClient admin = cluster.prober(PROBE_DEADLINE)) {
       for (String obstacle = obstacle(admin, login);
           obstacle != null;
           obstacle = obstacle(admin, login)) {

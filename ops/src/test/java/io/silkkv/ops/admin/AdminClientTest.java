@@ -155,7 +155,7 @@ class AdminClientTest {
 
   private static AdminClient only(String endpoint) {
     return new AdminClient(
-        List.of(endpoint), DEADLINE, Credentials.PLAINTEXT, new ClusterPin(), true);
+        List.of(endpoint), DEADLINE, Duration.ZERO, Credentials.PLAINTEXT, new ClusterPin(), true);
   }
 
   @Test
@@ -167,6 +167,21 @@ class AdminClientTest {
       assertThat(admin.leader(FIRST)).contains("n2");
     }
     assertThat(balanced).hasValue(3);
+  }
+
+  @Test
+  void aCommandWaitsForAStartingNodeOnlyIfItIsGivenADeadline() throws IOException {
+    GetShardMapResponse[] answers = new GetShardMapResponse[8];
+    answers[7] = answerOf(1);
+    String endpoint = "--endpoint=" + balancer(answers);
+
+    try (AdminClient admin = ConnectionOptionsTest.of(endpoint).admin(600)) {
+      assertThatThrownBy(admin::map).hasMessageContaining("no node answers");
+    }
+    balanced.set(0);
+    try (AdminClient admin = ConnectionOptionsTest.of(endpoint, "--deadline=600").admin(5)) {
+      assertThat(admin.map().shards().clusterId()).isEqualTo(map.clusterId());
+    }
   }
 
   @Test

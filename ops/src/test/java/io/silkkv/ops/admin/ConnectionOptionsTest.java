@@ -15,7 +15,7 @@ class ConnectionOptionsTest {
     @Mixin private ConnectionOptions cluster = new ConnectionOptions();
   }
 
-  private static ConnectionOptions of(String... arguments) {
+  static ConnectionOptions of(String... arguments) {
     return withVariable("", arguments);
   }
 

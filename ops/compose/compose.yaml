@@ -2,7 +2,7 @@
 # clients, and --profile monitoring Prometheus and Grafana.
 # docs/operate/containers.md shows it in use.
 #
-#   SILKKV_IMAGE      an image that exists; otherwise it is built from the sources
+#   SILKKV_IMAGE      an image that exists; otherwise it is built here
 #   BASE_IMAGE, BUILD_IMAGE   what it is built on, see ops/docker/Dockerfile
 x-image: &image
   image: ${SILKKV_IMAGE:-silkkv:0.6.0}

@@ -51,8 +51,9 @@
     <fileSet>
       <directory>compose</directory>
       <outputDirectory>share/compose</outputDirectory>
-      <!-- What the manual's example leaves there. -->
       <excludes>
+        <exclude>compose.yaml</exclude>
+        <!-- What the manual's example leaves there. -->
         <exclude>*.crt</exclude>
         <exclude>*.token</exclude>
       </excludes>
@@ -63,13 +64,29 @@
       <directory>kubernetes</directory>
       <outputDirectory>share/kubernetes</outputDirectory>
       <excludes>
+        <exclude>kustomization.yaml</exclude>
         <exclude>roll</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>docker</directory>
+      <outputDirectory>share/docker</outputDirectory>
+      <includes>
+        <include>entrypoint</include>
+        <include>silkkv-pod</include>
+      </includes>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
   <files>
+    <file>
+      <source>docker/node.yaml</source>
+      <outputDirectory>share/docker</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
     <file>
       <source>target/dist/lib/jars.txt</source>
       <outputDirectory>lib</outputDirectory>

@@ -57,6 +57,7 @@ public final class GreetingService implements AutoCloseable {
   public static void main(String[] args) throws IOException {
     String endpoint = args.length > 0 ? args[0] : "127.0.0.1:7400";
     KvClient client = KvClient.builder().endpoint(endpoint).build();
+    client.connect();
     GreetingService service = new GreetingService(client, 8080, Duration.ofMinutes(30));
     Runnable stop =
         () -> {

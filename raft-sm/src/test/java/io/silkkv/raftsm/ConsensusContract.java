@@ -285,6 +285,11 @@ abstract class ConsensusContract {
 
     await(() -> group(leaving).state().role() == ReplicaState.Role.STOPPED);
     assertThat(group(leader).members().voters()).containsExactlyInAnyOrderElementsOf(rest);
+
+    // The node's periodic work asks for this until the replica is removed.
+    GroupReplica closed = group(leaving);
+    stop(leaving);
+    assertThat(closed.lastLogIndex()).isPositive();
   }
 
   private String found() throws IOException {

@@ -46,7 +46,7 @@ public interface RaftGroup extends ProposalSink {
   /** The first entry that is kept; -1 while there is none. */
   long firstIndex();
 
-  /** The last entry, committed or not. */
+  /** The last entry, committed or not; also of a replica that has closed itself. */
   long lastIndex();
 
   @Override

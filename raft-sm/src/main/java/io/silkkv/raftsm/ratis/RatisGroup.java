@@ -11,6 +11,7 @@ import java.time.Duration;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /** A division of the Ratis server. */
@@ -93,6 +94,11 @@ record RatisGroup(
 
   @Override
   public long lastIndex() {
-    return division.getRaftLog().getNextIndex() - 1;
+    RaftLog entries = division.getRaftLog();
+    try {
+      return entries.getNextIndex() - 1;
+    } catch (IllegalStateException closed) {
+      return entries.getFlushIndex();
+    }
   }
 }

@@ -2,8 +2,11 @@ package io.silkkv.ops.chaos.sabotage;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
+import io.silkkv.ops.chaos.sabotage.SabotageAgent.Change;
 import io.silkkv.v1.ScanPage;
 import java.lang.instrument.Instrumentation;
+import java.util.List;
+import java.util.Map;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner.Typing;
 
@@ -13,23 +16,24 @@ import net.bytebuddy.implementation.bytecode.assign.Assigner.Typing;
 public final class ClientAgent {
   private static final String ORDER = "io.silkkv.client.WriteOrder";
 
+  static final Map<String, List<Change>> BUGS =
+      Map.of(
+          "writes-overtake",
+          List.of(new Change(ORDER, named("holdingUp"), NoWait.class)),
+          "range-deletes-overtaken",
+          List.of(new Change(ORDER, named("rangeHoldingUp"), NoWait.class)),
+          "scan-ends-early",
+          List.of(
+              new Change(
+                  "io.silkkv.node.serve.rpc.read.ScanPath$PassingPage",
+                  named("answer"),
+                  FullPageEnds.class)));
+
   private ClientAgent() {}
 
   /** Called by the JVM; the argument names the bug. */
   public static void premain(String bug, Instrumentation instrumentation) {
-    switch (bug) {
-      case "writes-overtake" ->
-          SabotageAgent.change(instrumentation, ORDER, named("holdingUp"), NoWait.class);
-      case "range-deletes-overtaken" ->
-          SabotageAgent.change(instrumentation, ORDER, named("rangeHoldingUp"), NoWait.class);
-      case "scan-ends-early" ->
-          SabotageAgent.change(
-              instrumentation,
-              "io.silkkv.node.serve.rpc.read.ScanPath$PassingPage",
-              named("answer"),
-              FullPageEnds.class);
-      default -> throw new IllegalArgumentException(bug);
-    }
+    BUGS.get(bug).forEach(change -> change.install(instrumentation));
   }
 
   /** A write waits for no earlier one. */

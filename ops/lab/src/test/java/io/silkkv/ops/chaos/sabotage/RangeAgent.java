@@ -3,7 +3,10 @@ package io.silkkv.ops.chaos.sabotage;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import com.google.common.collect.RangeSet;
+import io.silkkv.ops.chaos.sabotage.SabotageAgent.Change;
 import java.lang.instrument.Instrumentation;
+import java.util.List;
+import java.util.Map;
 import net.bytebuddy.asm.Advice;
 
 /** Puts a bug into range reads, views or versions, as {@link SabotageAgent} does elsewhere. */
@@ -11,37 +14,32 @@ public final class RangeAgent {
   private static final String TRANSACTION = "io.silkkv.raftsm.transaction.";
   private static final String PINS = "io.silkkv.node.serve.rpc.read.PinPath";
 
+  static final Map<String, List<Change>> BUGS =
+      Map.of(
+          "range-locks-ignored",
+          List.of(new Change(TRANSACTION + "Access$Keys", named("overlaps"), Never.class)),
+          "pages-seem-older",
+          List.of(
+              new Change(
+                  "io.silkkv.node.serve.rpc.read.PageRead", named("tellSequence"), Less.class)),
+          "versions-off-by-one",
+          List.of(new Change(TRANSACTION + "Intent", named("commitMarker"), Less.class)),
+          "second-look-blind",
+          List.of(new Change(PINS, named("changes"), NoKeys.class)),
+          "pins-pass-locks",
+          List.of(new Change(PINS, named("locksOn"), TransactionAgent.Nothing.class)),
+          "views-miss-expiry",
+          List.of(
+              new Change(
+                  "io.silkkv.node.serve.pin.PinnedState",
+                  named("lookAt").or(named("mayHaveExpired")),
+                  Never.class)));
+
   private RangeAgent() {}
 
   /** Called by the JVM; the argument names the bug. */
   public static void premain(String bug, Instrumentation instrumentation) {
-    switch (bug) {
-      case "range-locks-ignored" ->
-          change(instrumentation, TRANSACTION + "Access$Keys", "overlaps", Never.class);
-      case "pages-seem-older" ->
-          change(
-              instrumentation,
-              "io.silkkv.node.serve.rpc.read.PageRead",
-              "tellSequence",
-              Less.class);
-      case "versions-off-by-one" ->
-          change(instrumentation, TRANSACTION + "Intent", "commitMarker", Less.class);
-      case "second-look-blind" -> change(instrumentation, PINS, "changes", NoKeys.class);
-      case "pins-pass-locks" ->
-          change(instrumentation, PINS, "locksOn", TransactionAgent.Nothing.class);
-      case "views-miss-expiry" ->
-          SabotageAgent.change(
-              instrumentation,
-              "io.silkkv.node.serve.pin.PinnedState",
-              named("lookAt").or(named("mayHaveExpired")),
-              Never.class);
-      default -> throw new IllegalArgumentException(bug);
-    }
-  }
-
-  private static void change(
-      Instrumentation instrumentation, String type, String method, Class<?> advice) {
-    SabotageAgent.change(instrumentation, type, named(method), advice);
+    BUGS.get(bug).forEach(change -> change.install(instrumentation));
   }
 
   /** The method returns false. */

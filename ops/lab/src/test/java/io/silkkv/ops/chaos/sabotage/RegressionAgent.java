@@ -3,12 +3,15 @@ package io.silkkv.ops.chaos.sabotage;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
+import io.silkkv.ops.chaos.sabotage.SabotageAgent.Change;
 import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.group.SingleFlightTask;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,49 +19,42 @@ import net.bytebuddy.asm.Advice;
 
 /** Takes the fix of a fault out again, as {@link SabotageAgent} puts a bug in. */
 public final class RegressionAgent {
+  static final Map<String, List<Change>> BUGS =
+      Map.of(
+          "disks-come-back",
+          List.of(
+              new Change(
+                  "io.silkkv.router.Membership",
+                  named("requireMajority"),
+                  SabotageAgent.Skipped.class),
+              new Change(
+                  "io.silkkv.node.cluster.member.Removals", named("committed"), MapDecides.class)),
+          "clock-drift",
+          List.of(
+              new Change(
+                  "io.silkkv.raftsm.apply.RunningClock", named("moveTo"), FastestStamp.class)),
+          "leader-in-repair",
+          List.of(
+              new Change(
+                  "io.silkkv.raftsm.repair.GroupRepair",
+                  named("handOver").and(takesArguments(1)),
+                  NotInAFetch.class)),
+          "parent-flushes-early",
+          List.of(
+              new Change(
+                  "io.silkkv.engine.LsmEngine", named("flushAfter"), SabotageAgent.Skipped.class)),
+          "abdicates-with-lease",
+          List.of(
+              new Change(
+                  "io.silkkv.raftsm.consensus.ReadGate",
+                  named("endLease"),
+                  SabotageAgent.Skipped.class)));
+
   private RegressionAgent() {}
 
   /** Called by the JVM; the argument names the fault. */
   public static void premain(String fault, Instrumentation instrumentation) {
-    switch (fault) {
-      case "disks-come-back" -> {
-        SabotageAgent.change(
-            instrumentation,
-            "io.silkkv.router.Membership",
-            named("requireMajority"),
-            SabotageAgent.Skipped.class);
-        SabotageAgent.change(
-            instrumentation,
-            "io.silkkv.node.cluster.member.Removals",
-            named("committed"),
-            MapDecides.class);
-      }
-      case "clock-drift" ->
-          SabotageAgent.change(
-              instrumentation,
-              "io.silkkv.raftsm.apply.RunningClock",
-              named("moveTo"),
-              FastestStamp.class);
-      case "leader-in-repair" ->
-          SabotageAgent.change(
-              instrumentation,
-              "io.silkkv.raftsm.repair.GroupRepair",
-              named("handOver").and(takesArguments(1)),
-              NotInAFetch.class);
-      case "parent-flushes-early" ->
-          SabotageAgent.change(
-              instrumentation,
-              "io.silkkv.engine.LsmEngine",
-              named("flushAfter"),
-              SabotageAgent.Skipped.class);
-      case "abdicates-with-lease" ->
-          SabotageAgent.change(
-              instrumentation,
-              "io.silkkv.raftsm.consensus.ReadGate",
-              named("endLease"),
-              SabotageAgent.Skipped.class);
-      default -> throw new IllegalArgumentException(fault);
-    }
+    BUGS.get(fault).forEach(change -> change.install(instrumentation));
   }
 
   /** A replica goes as soon as the map does not list it. */

@@ -56,84 +56,74 @@ public final class SabotageAgent {
   /** Called by the JVM; the argument names a {@link Bug}. */
   public static void premain(String argument, Instrumentation instrumentation) {
     System.err.println("SABOTAGE: this node has the bug " + argument);
-    switch (Bug.valueOf(argument)) {
-      case ACK_BEFORE_QUORUM ->
-          change(
-              instrumentation,
-              "org.apache.ratis.server.impl.LeaderStateImpl$MinMajorityMax",
-              named("getMajority"),
-              OneIsEnough.class);
-      case READ_WITHOUT_LEASE ->
-          change(
-              instrumentation,
-              "io.silkkv.raftsm.consensus.ReadGate",
-              named("leadsAlone"),
-              Always.class);
-      case SESSIONS_LOST -> {
-        String table = "io.silkkv.raftsm.apply.SessionTable";
-        change(instrumentation, table, named("begin"), Forgotten.class);
-        change(instrumentation, table, named("record"), Skipped.class);
-      }
-      case SESSIONS_LOST_IN_A_SPLIT -> {
-        change(instrumentation, STORES + "StoreSteps", named("giveAway"), NotHandedOn.class);
-        change(instrumentation, STORES + "StoreFlushes", named("flushUpTo"), NotHandedOn.class);
-      }
-      case NEEDED_LOG_PURGED -> {
-        change(instrumentation, STORES + "ReplicaStore", named("hasFlushed"), NeedsNoLog.class);
-        String snapshots = "io.silkkv.raftsm.group.Snapshots";
-        change(instrumentation, snapshots, named("overdue"), NeverOverdue.class);
-      }
-      case FLUSHED_AHEAD -> {
-        change(
-            instrumentation,
-            "io.silkkv.engine.LsmEngine",
-            named("write").and(takesArguments(2)),
-            Position.class);
-        change(
-            instrumentation, "io.silkkv.engine.flush.FlushJob", named("run"), LatePosition.class);
-      }
-      case CUT_WITHOUT_HOLD -> {
-        String sink = "io.silkkv.raftsm.propose.HoldingSink";
-        change(instrumentation, sink, named("append"), NotHeld.class);
-        change(
-            instrumentation, "io.silkkv.node.serve.backup.BackupCut", named("pin"), LatePin.class);
-      }
-      case TTLS_HALVED ->
-          change(
-              instrumentation,
-              "io.silkkv.raftsm.apply.UpdateResolver",
-              named("expiresAt"),
-              HalfALife.class);
-      case CHANGES_DROPPED ->
-          change(
-              instrumentation, "io.silkkv.node.serve.watch.Feed", named("isNew"), Overlooked.class);
-      case RANGE_CONDITIONS_IGNORED ->
-          change(
-              instrumentation, "io.silkkv.raftsm.apply.RangeChecks", named("holds"), Always.class);
-      case TOMBSTONES_DROPPED ->
-          change(
-              instrumentation,
-              "io.silkkv.engine.sstable.SSTableWriter",
-              named("add").and(takesArguments(4)),
-              NoTombstones.class);
-      case BLOB_FILES_DROPPED ->
-          change(instrumentation, LEVELS, named("fileNumbers"), OnlyTables.class);
-      case ACK_BEFORE_FSYNC ->
-          change(instrumentation, LOG_FILE, named("flush").and(takesArguments(0)), NoFsync.class);
-    }
+    changes(Bug.valueOf(argument)).forEach(change -> change.install(instrumentation));
   }
 
-  static void change(
-      Instrumentation instrumentation,
-      String type,
-      ElementMatcher<? super MethodDescription> method,
-      Class<?> advice) {
-    new AgentBuilder.Default()
-        .with(AgentBuilder.Listener.StreamWriting.toSystemError().withErrorsOnly())
-        .type(named(type))
-        .transform((builder, description, loader, module, domain) ->
-            builder.visit(Advice.to(advice).on(method)))
-        .installOn(instrumentation);
+  static List<Change> changes(Bug bug) {
+    return switch (bug) {
+      case ACK_BEFORE_QUORUM ->
+          List.of(
+              new Change(
+                  "org.apache.ratis.server.impl.LeaderStateImpl$MinMajorityMax",
+                  named("getMajority"),
+                  OneIsEnough.class));
+      case READ_WITHOUT_LEASE ->
+          List.of(
+              new Change("io.silkkv.raftsm.consensus.ReadGate", named("leadsAlone"), Always.class));
+      case SESSIONS_LOST ->
+          List.of(
+              new Change("io.silkkv.raftsm.apply.SessionTable", named("begin"), Forgotten.class),
+              new Change("io.silkkv.raftsm.apply.SessionTable", named("record"), Skipped.class));
+      case SESSIONS_LOST_IN_A_SPLIT ->
+          List.of(
+              new Change(STORES + "StoreSteps", named("giveAway"), NotHandedOn.class),
+              new Change(STORES + "StoreFlushes", named("flushUpTo"), NotHandedOn.class));
+      case NEEDED_LOG_PURGED ->
+          List.of(
+              new Change(STORES + "ReplicaStore", named("hasFlushed"), NeedsNoLog.class),
+              new Change("io.silkkv.raftsm.group.Snapshots", named("overdue"), NeverOverdue.class));
+      case FLUSHED_AHEAD ->
+          List.of(
+              new Change(
+                  "io.silkkv.engine.LsmEngine",
+                  named("write").and(takesArguments(2)),
+                  Position.class),
+              new Change("io.silkkv.engine.flush.FlushJob", named("run"), LatePosition.class));
+      case CUT_WITHOUT_HOLD ->
+          List.of(
+              new Change("io.silkkv.raftsm.propose.HoldingSink", named("append"), NotHeld.class),
+              new Change("io.silkkv.node.serve.backup.BackupCut", named("pin"), LatePin.class));
+      case TTLS_HALVED ->
+          List.of(
+              new Change(
+                  "io.silkkv.raftsm.apply.UpdateResolver", named("expiresAt"), HalfALife.class));
+      case CHANGES_DROPPED ->
+          List.of(new Change("io.silkkv.node.serve.watch.Feed", named("isNew"), Overlooked.class));
+      case RANGE_CONDITIONS_IGNORED ->
+          List.of(new Change("io.silkkv.raftsm.apply.RangeChecks", named("holds"), Always.class));
+      case TOMBSTONES_DROPPED ->
+          List.of(
+              new Change(
+                  "io.silkkv.engine.sstable.SSTableWriter",
+                  named("add").and(takesArguments(4)),
+                  NoTombstones.class));
+      case BLOB_FILES_DROPPED ->
+          List.of(new Change(LEVELS, named("fileNumbers"), OnlyTables.class));
+      case ACK_BEFORE_FSYNC ->
+          List.of(new Change(LOG_FILE, named("flush").and(takesArguments(0)), NoFsync.class));
+    };
+  }
+
+  /** An advice, and the methods of a class that it goes into. */
+  record Change(String type, ElementMatcher<? super MethodDescription> method, Class<?> advice) {
+    void install(Instrumentation instrumentation) {
+      new AgentBuilder.Default()
+          .with(AgentBuilder.Listener.StreamWriting.toSystemError().withErrorsOnly())
+          .type(named(type))
+          .transform((builder, description, loader, module, domain) ->
+              builder.visit(Advice.to(advice).on(method)))
+          .installOn(instrumentation);
+    }
   }
 
   /** What the most advanced replica has counts as what a majority has. */

@@ -206,7 +206,8 @@ class SimulationSabotageIT {
     assertThat(
             search(
                 TransactionSimulation.class, TransactionAgent.class, "abort-by-timeout", "BACKUP"))
-        .containsPattern("dependency cycle|has half a transfer|transfers in|lost write");
+        .containsPattern(
+            "dependency cycle|has half a transfer|transfers in|lost write|no rest after healing");
   }
 
   @Test

@@ -3,48 +3,46 @@ package io.silkkv.ops.chaos.sabotage;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.ops.chaos.sabotage.SabotageAgent.Change;
 import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.transaction.Intent;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import net.bytebuddy.asm.Advice;
 
 /** Puts a bug into transactions, as {@link SabotageAgent} does elsewhere. */
 public final class TransactionAgent {
   private static final String LOCKS = "io.silkkv.raftsm.transaction.Locks";
 
+  static final Map<String, List<Change>> BUGS =
+      Map.of(
+          "shared-locks-ignored",
+          List.of(new Change(LOCKS + "$Lock", named("blocks"), OnlyExclusive.class)),
+          "reads-pass-locks",
+          List.of(new Change(LOCKS, named("heldAgainst"), Nothing.class)),
+          "abort-by-timeout",
+          List.of(
+              new Change(
+                  "io.silkkv.node.serve.transaction.IntentResolver",
+                  named("finish"),
+                  Impatient.class)),
+          "votes-lost-in-a-split",
+          List.of(
+              new Change(
+                  "io.silkkv.raftsm.transaction.Intents", named("clip"), NotInherited.class)),
+          "backup-without-votes",
+          List.of(
+              new Change(
+                  "io.silkkv.raftsm.transaction.PinnedShard", named("intents"), Nothing.class)));
+
   private TransactionAgent() {}
 
   /** Called by the JVM; the argument names the bug. */
   public static void premain(String bug, Instrumentation instrumentation) {
-    switch (bug) {
-      case "shared-locks-ignored" ->
-          SabotageAgent.change(
-              instrumentation, LOCKS + "$Lock", named("blocks"), OnlyExclusive.class);
-      case "reads-pass-locks" ->
-          SabotageAgent.change(instrumentation, LOCKS, named("heldAgainst"), Nothing.class);
-      case "abort-by-timeout" ->
-          SabotageAgent.change(
-              instrumentation,
-              "io.silkkv.node.serve.transaction.IntentResolver",
-              named("finish"),
-              Impatient.class);
-      case "votes-lost-in-a-split" ->
-          SabotageAgent.change(
-              instrumentation,
-              "io.silkkv.raftsm.transaction.Intents",
-              named("clip"),
-              NotInherited.class);
-      case "backup-without-votes" ->
-          SabotageAgent.change(
-              instrumentation,
-              "io.silkkv.raftsm.transaction.PinnedShard",
-              named("intents"),
-              Nothing.class);
-      default -> throw new IllegalArgumentException(bug);
-    }
+    BUGS.get(bug).forEach(change -> change.install(instrumentation));
   }
 
   /** A key that a transaction has only read may be written. */
@@ -78,20 +76,22 @@ public final class TransactionAgent {
     private Impatient() {}
 
     @Advice.OnMethodEnter
-    static void enter(@Advice.FieldValue("node") Object node, @Advice.Argument(0) Intent intent)
+    static void enter(@Advice.FieldValue("node") Object node, @Advice.Argument(0) Object left)
         throws ReflectiveOperationException {
-      abort(node, intent);
+      abort(node, left);
     }
   }
 
   /** The node keeps its decisions to itself. */
-  public static void abort(Object node, Intent intent) throws ReflectiveOperationException {
-    if (!intent.committed()) {
-      Object decisions = SabotageAgent.read(node, "decisions");
-      Method abort =
-          decisions.getClass().getDeclaredMethod("abort", TransactionAttempt.class, List.class);
-      abort.setAccessible(true);
-      abort.invoke(decisions, intent.attempt(), intent.spans());
+  public static void abort(Object node, Object leftover) throws ReflectiveOperationException {
+    Object decisions = SabotageAgent.read(node, "decisions");
+    Method abort =
+        decisions.getClass().getDeclaredMethod("abort", TransactionAttempt.class, List.class);
+    abort.setAccessible(true);
+    for (Object each : (List<?>) SabotageAgent.read(leftover, "intents")) {
+      if (each instanceof Intent intent && !intent.committed()) {
+        abort.invoke(decisions, intent.attempt(), intent.spans());
+      }
     }
   }
 

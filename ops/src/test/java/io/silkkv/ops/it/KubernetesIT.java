@@ -80,8 +80,8 @@ class KubernetesIT {
       kubectl -n silkkv exec deployment/silkkv-resp -- find -L /run/silkkv -maxdepth 2 -name '*.key'
       printf 'GET a\\r\\nAUTH %s\\r\\nSET a b\\r\\nQUIT\\r\\n' "$(cat root.token)" \\
         | kubectl -n silkkv exec -i deployment/silkkv-resp -- openssl s_client -quiet -verify_quiet -verify_return_error \\
-          -CAfile /run/silkkv/gateway/ca.crt -verify_hostname silkkv-resp.silkkv.svc -connect silkkv-resp.silkkv.svc:6379 \\
-        | cut -c 1-7 | tr -d '\\r'
+          -CAfile /run/silkkv/gateway/ca.crt -verify_hostname silkkv-resp.silkkv.svc -connect silkkv-resp.silkkv.svc:6379 2>&1 \\
+        | grep -v '^Connecting to' | cut -c 1-7 | tr -d '\\r'
       """;
 
   private static final String AWS =

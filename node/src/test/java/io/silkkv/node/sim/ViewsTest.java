@@ -238,8 +238,11 @@ class ViewsTest extends ViewFixture {
 
     for (int i = 0; i < 3; i++) {
       int before = others.size();
+      long began = world.now();
       assertThat(sum(await(scan(snapshot().setStart(bytes("h")))))).isZero();
-      assertThat(others.size()).isGreaterThan(before + 3);
+      // A scan takes from a few milliseconds to a second, and a put about ten.
+      long tenths = Duration.ofNanos(world.now() - began).dividedBy(Duration.ofMillis(100));
+      assertThat((long) others.size() - before).isGreaterThanOrEqualTo(tenths);
     }
   }
 

@@ -203,7 +203,7 @@ class BatchesTest extends TransactionFixture {
   void aCallerWhoseTimeEndsInTheSecondPhaseDoesNotHearThatNothingChanged() {
     cluster.nodes.forEach(node -> node.diskTakes(Duration.ZERO, Duration.ofMillis(30)));
     List<Applied> outcomes = new ArrayList<>();
-    for (int millis = 20; millis < 400; millis += 20) {
+    for (int millis = 20; millis < 400 && outcomes.size() < 3; millis += 3) {
       String value = "after " + millis;
       StreamReply reply =
           call(

@@ -237,8 +237,10 @@ final class Promises {
       restore(catalog, chosen.source(), "a");
     } catch (OpsException | InterruptedException e) {
       // Until the first point after a loss of writes, the user chooses between the two pasts.
+      // A base that was dated ahead, and completed after a later point, looks the same.
       boolean asks =
-          writesLost && String.valueOf(e.getMessage()).contains("lacks some of its writes");
+          (writesLost || wrongClocks > 0)
+              && String.valueOf(e.getMessage()).contains("lacks some of its writes");
       require(objectsLost || asks, "latest cannot be restored", e.getMessage());
     }
   }

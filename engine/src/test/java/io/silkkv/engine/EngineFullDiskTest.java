@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -148,6 +149,28 @@ class EngineFullDiskTest {
       assertThat(fixture.rotate("")).isCompleted();
     }
     assertThat(leastFree).isPositive();
+  }
+
+  @Test
+  void jobsThatMayNotFitLeaveSpaceForTheManifest() {
+    fill();
+    model.keySet().stream().filter(key -> key.hashCode() % 2 == 0).forEach(fixture::delete);
+    AtomicBoolean filled = new AtomicBoolean();
+    fixture.resources.keepWithin(() -> {
+      if (fixture.resources.unflushedBytes() == 0 && !filled.getAndSet(true)) {
+        otherData = free() - RESERVE / 8;
+      }
+      return new VolumeSpace(TOTAL, free(), RESERVE, false);
+    });
+
+    fixture.rotate("");
+    idle(30);
+    assertThat(filled).isTrue();
+
+    otherData = 0;
+    idle(60);
+    assertThat(leastFree).isPositive();
+    assertThat(free()).isGreaterThan(TOTAL / 3);
   }
 
   @Test

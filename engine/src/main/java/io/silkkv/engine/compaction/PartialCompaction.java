@@ -62,7 +62,9 @@ record PartialCompaction(Compaction compaction, @Nullable Slice end, long bytes,
       return frees ? new PartialCompaction(job, best.end, best.bytes, 0) : best;
     }
     // What deletes leave of it may fit. The reservation stops the job if it does not.
-    return frees && job.tables().stream().anyMatch(TableMetadata::hasDeletions)
+    return frees
+            && diskSpace.takesAttempts()
+            && job.tables().stream().anyMatch(TableMetadata::hasDeletions)
         ? new PartialCompaction(job, best.end, Math.max(0, diskSpace.atMost()), 0)
         : null;
   }

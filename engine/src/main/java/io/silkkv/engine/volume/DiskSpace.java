@@ -14,6 +14,9 @@ public final class DiskSpace {
   /** What no compaction takes, at most: logs and manifests go on beside it. */
   private static final long MAX_FLOOR_BYTES = 32 << 20;
 
+  /** What must be free for a job that may not fit, at most: the first writes of many threads. */
+  private static final long ATTEMPT_FLOOR_BYTES = 4 << 20;
+
   /** What no flush takes, at most. */
   private static final long FLUSH_FLOOR_BYTES = 1 << 20;
 
@@ -41,15 +44,19 @@ public final class DiskSpace {
    *     half of the reserve to deletes, because such a job frees nothing while a checkpoint links
    *     its inputs
    * @param toFinish from the first part of a job to its last. It leaves half of the reserve too
+   * @param takesAttempts whether a job may begin that fits only if deletes leave little of it. It
+   *     writes before it finds out, and its inputs or outputs are deleted only later, so without
+   *     this bound one attempt after the other would fill the volume
    */
-  public record Available(long bytes, long atMost, long toUnblock, long toFinish) {
+  public record Available(
+      long bytes, long atMost, long toUnblock, long toFinish, boolean takesAttempts) {
     /** The space of an empty disk. */
     public static final Available AMPLE =
-        new Available(Long.MAX_VALUE / 4, Long.MAX_VALUE / 4, 0, Long.MAX_VALUE / 4);
+        new Available(Long.MAX_VALUE / 4, Long.MAX_VALUE / 4, 0, Long.MAX_VALUE / 4, true);
 
     /** For a job that has reserved some bytes already. */
     public Available plus(long reserved) {
-      return new Available(bytes, atMost + reserved, toUnblock, toFinish + reserved);
+      return new Available(bytes, atMost + reserved, toUnblock, toFinish + reserved, takesAttempts);
     }
   }
 
@@ -82,7 +89,11 @@ public final class DiskSpace {
     long toUnblock = now.full() ? Math.max(0, toFinish) : 0;
     unblocking = toUnblock > 0;
     return new Available(
-        Math.min(usable, (free - now.reserveBytes()) / 2), usable, toUnblock, toFinish);
+        Math.min(usable, (free - now.reserveBytes()) / 2),
+        usable,
+        toUnblock,
+        toFinish,
+        now.freeBytes() >= Math.min(ATTEMPT_FLOOR_BYTES, floor(now)));
   }
 
   /**

@@ -67,6 +67,7 @@ class SpaceBudgetTest {
   @Test
   void onASmallDiskTheyDoNotWait() {
     share.compactedLevelZero(NEW_KEYS);
-    assertThat(leavingLevelZero(700, new DiskSpace.Available(1_000, 2_000, 0, 2_000))).hasSize(1);
+    assertThat(leavingLevelZero(700, new DiskSpace.Available(1_000, 2_000, 0, 2_000, true)))
+        .hasSize(1);
   }
 }

@@ -1,8 +1,7 @@
 # Puts and gets per second, with 1 and 64 calls in flight.
 kind: throughput
-minutes: 20
-systems: [silkkv, silkkv-none, silkkv-lease, silkkv-tls, silkkv-resp, rheakv, etcd, redis]
-variants.lease.cluster.lease-reads: true
+minutes: 18
+systems: [silkkv, silkkv-none, silkkv-tls, silkkv-resp, rheakv, etcd, redis]
 op: [put, get]
 inflight: [1, 64]
 rate: 0

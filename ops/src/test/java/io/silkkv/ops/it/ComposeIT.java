@@ -115,6 +115,22 @@ class ComposeIT {
   }
 
   @Test
+  void theArchiveBuildsTheImageWithoutTheSources() throws Exception {
+    Path installed = ReleaseArchive.unpack(dir.resolve("unpacked"));
+    String script =
+        """
+        export SILKKV_IMAGE=silkkv-archive-it BASE_IMAGE=silkkv-base:trixie
+        trap 'docker image rm $SILKKV_IMAGE' EXIT
+        cd unpacked/silkkv-*/share/compose
+        docker compose build n1
+        docker run --rm $SILKKV_IMAGE --version
+        """;
+
+    assertThat(run(script))
+        .contains(Programs.output(installed, "bash", "bin/silkkv", "--version").strip());
+  }
+
+  @Test
   void theExampleOfTheManualWorksAsWrittenAndLetsInOnlyUsers() throws Exception {
     List<String> commands = new ArrayList<>();
     List<String> printed = new ArrayList<>();

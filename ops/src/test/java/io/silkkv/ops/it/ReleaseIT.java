@@ -120,23 +120,6 @@ class ReleaseIT {
   }
 
   @Test
-  @Needs({Tool.CONTAINERS, Tool.COMPOSE})
-  void itsComposeFileBuildsTheImageWithoutTheSources() throws Exception {
-    Programs.output(dir, Checkout.file("ops/docker/build").toString(), "--base-only");
-    String script =
-        """
-        export SILKKV_IMAGE=silkkv-release-it BASE_IMAGE=silkkv-base:trixie
-        trap 'docker image rm $SILKKV_IMAGE' EXIT
-        cd share/compose
-        if docker compose version; then docker compose build n1; else docker-compose build n1; fi
-        docker run --rm $SILKKV_IMAGE --version
-        """;
-
-    assertThat(Programs.output(installed, "bash", "-ec", script))
-        .contains(Programs.output(silkkv(List.of(), "--version")));
-  }
-
-  @Test
   void aGetLoadsNothingThatItDoesNotNeed() throws Exception {
     assertServes(
         List.of(),

@@ -1,7 +1,8 @@
 # Puts and gets per second, with 1 and 64 calls in flight.
 kind: throughput
-minutes: 18
-systems: [silkkv, silkkv-none, silkkv-tls, silkkv-resp, rheakv, etcd, redis]
+minutes: 20
+systems: [silkkv, silkkv-none, silkkv-lease, silkkv-tls, silkkv-resp, rheakv, etcd, redis]
+variants.lease.cluster.lease-reads: true
 op: [put, get]
 inflight: [1, 64]
 rate: 0

@@ -21,7 +21,7 @@ class BenchClusterIT {
   void closedLoopsOfAnotherBuildAndAVariantAreMeasuredAndChecked() throws Exception {
     BenchRun bench = new BenchRun(dir);
     bench.run(
-        "lease",
+        "throughput",
         "systems=silkkv-same,silkkv-lease",
         "builds.same=" + Checkout.file("ops").getParent(),
         "op=put,get",

@@ -19,7 +19,7 @@ enum Release {
   FIFTH("e7d87a6d", "0.3.0"),
   SIXTH("2a379498", "0.4.0"),
   SEVENTH("e2c842bb", "0.5.0"),
-  EIGHTH("9103d0d5", "0.6.0");
+  EIGHTH("f1995c19", "0.6.0");
 
   private static final String BUILD =
       "mvn -B -ntp -q -Dquick -DskipTests package -Dno-release -Psdk --projects=ops,client/sdk --also-make";

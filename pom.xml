@@ -6,7 +6,7 @@
 
   <groupId>io.silkkv</groupId>
   <artifactId>silkkv</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>SilkKV</name>
   <description>A sharded, Raft-replicated key-value store</description>
@@ -62,6 +62,7 @@
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.1</ratis.version>
+    <ratis-thirdparty.version>1.1.2</ratis-thirdparty.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <shedlock.version>7.12.0</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -341,6 +342,12 @@
             <artifactId>ratis-metrics-default</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <!-- The Netty, gRPC and Guava of the Raft port. Ratis asks for a release with known vulnerabilities. -->
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-thirdparty-misc</artifactId>
+        <version>${ratis-thirdparty.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>

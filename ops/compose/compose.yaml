@@ -5,7 +5,7 @@
 #   SILKKV_IMAGE      an image that exists; otherwise it is built here
 #   BASE_IMAGE, BUILD_IMAGE   what it is built on, see ops/docker/Dockerfile
 x-image: &image
-  image: ${SILKKV_IMAGE:-silkkv:0.6.0}
+  image: ${SILKKV_IMAGE:-silkkv:0.7.0}
   build:
     context: ../..
     dockerfile: ops/docker/Dockerfile

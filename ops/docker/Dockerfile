@@ -37,7 +37,7 @@ COPY --from=build --chown=7400:7400 /src/ops/docker/node.yaml /opt/silkkv/single
 # A directory in the volume, because the root of a file system may have lost+found in it.
 ENV SILKKV_NODE_DATA_DIR=/var/lib/silkkv/data
 # ops/docker/build adds the build id. "docker run IMAGE --version" always shows both.
-ARG VERSION=0.6.0
+ARG VERSION=0.7.0
 LABEL org.opencontainers.image.title=SilkKV org.opencontainers.image.version=${VERSION}
 USER 7400:7400
 WORKDIR /var/lib/silkkv

@@ -8,4 +8,4 @@ resources:
 images:
   - name: silkkv
     newName: silkkv
-    newTag: 0.6.0
+    newTag: 0.7.0

@@ -13,4 +13,4 @@ configMapGenerator:
 images:
   - name: silkkv
     newName: silkkv
-    newTag: 0.6.0
+    newTag: 0.7.0

@@ -15,10 +15,10 @@ import java.util.Map;
  */
 public final class FeatureLevel {
   /** The level that this build writes, and the highest that it reads. */
-  public static final int CURRENT = 9;
+  public static final int CURRENT = 10;
 
   /** The level of the release before this one, whose nodes may run beside this build's. */
-  public static final int PREVIOUS = 8;
+  public static final int PREVIOUS = 9;
 
   /** Below this level, a split gave the new shard a Raft group of its own. */
   private static final int SHARED_GROUPS = 2;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.raftsm.options.RaftSettings;
+import io.silkkv.raftsm.ratis.transport.ForeignError;
 import io.silkkv.raftsm.status.ReplicaState;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -110,6 +113,18 @@ class PlayedFollowerTest {
   }
 
   @Test
+  void aLeaderMakesNoForeignObjectOfAFollowersError() throws IOException {
+    Follower follower = new Follower(logEnd - 3, 2);
+    follower.endWith(new ForeignError("of the test"));
+    ForeignError.MADE.set(0);
+    play(follower);
+
+    await(follower::hasAll);
+
+    assertThat(ForeignError.MADE).hasValue(0);
+  }
+
+  @Test
   void aCheckpointIsOfferedUntilItIsInstalledWhateverTheFollowerSaysOfItsLog() throws IOException {
     // What it has is of no use, and it has as much as the leader.
     Follower follower = play(new Follower(logStart - 10, 0));
@@ -169,6 +184,7 @@ class PlayedFollowerTest {
     /** Streams that end without an answer: it stops. */
     private int ending;
 
+    private Consumer<StreamObserver<?>> end = StreamObserver::onCompleted;
     private long logEnd;
     private int offers;
     private boolean installing;
@@ -189,6 +205,10 @@ class PlayedFollowerTest {
 
     synchronized void loseLastAcknowledgement() {
       losing = true;
+    }
+
+    synchronized void endWith(Exception error) {
+      end = stream -> stream.onError(GrpcUtil.wrapException(error));
     }
 
     synchronized void followCommits() {
@@ -212,7 +232,7 @@ class PlayedFollowerTest {
           synchronized (Follower.this) {
             if (ending > 0) {
               ending--;
-              replies.onCompleted();
+              end.accept(replies);
               return;
             }
             AppendEntriesReplyProto reply = append(request);

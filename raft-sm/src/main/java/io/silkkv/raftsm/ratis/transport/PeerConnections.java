@@ -71,9 +71,10 @@ public final class PeerConnections {
           var wrongPeer =
               new WrongPeer(() -> blocking.execute(() -> reconnect(peer.getId())), nanoTime);
           ClientInterceptor named = incarnation.callsTo(peer.getId().toString());
-          intercept(client, RatisMember.ASYNC_STUB, spread, named, wrongPeer, interceptor);
-          intercept(client, RatisMember.HEARTBEAT_STUB, named, wrongPeer);
-          intercept(client, RatisMember.BLOCKING_STUB, named, wrongPeer);
+          var errors = new PeerErrors();
+          intercept(client, RatisMember.ASYNC_STUB, spread, errors, named, wrongPeer, interceptor);
+          intercept(client, RatisMember.HEARTBEAT_STUB, errors, named, wrongPeer);
+          intercept(client, RatisMember.BLOCKING_STUB, errors, named, wrongPeer);
           return client;
         };
     RatisMember.CONNECTOR.set(proxies, connector);

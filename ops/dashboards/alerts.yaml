@@ -1,5 +1,9 @@
 # Alerts for Prometheus; it scrapes /metrics of every node as job silkkv. Each has a paragraph of its
-# name in docs/operate/runbooks.md. In a rolling upgrade, load them once all nodes show silkkv_group_role.
+# name in docs/operate/runbooks.md. In a rolling upgrade, load them once all nodes show silkkv_node_info.
+#
+# Prometheus may scrape other programs and other clusters too. So a metric that is not SilkKV's own names
+# the job, and every aggregation keeps the labels job, cluster and namespace. A rule that compares nodes
+# also keeps cluster_id, which it takes from silkkv_node_info; "or" keeps the nodes that do not show one.
 groups:
   - name: silkkv
     rules:
@@ -11,7 +15,10 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           runbook: docs/operate/runbooks.md#nodedown
       - alert: NodeMissing
-        expr: max_over_time(count(up{job="silkkv"})[1h:1m]) - (count(up{job="silkkv"}) or vector(0)) > 0
+        expr: >-
+          max_over_time(count by (job, cluster, namespace) (up{job="silkkv"})[1h:1m])
+          - (count by (job, cluster, namespace) (up{job="silkkv"})
+            or 0 * max_over_time(count by (job, cluster, namespace) (up{job="silkkv"})[1h:1m])) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -25,29 +32,46 @@ groups:
           summary: "{{ $labels.instance }} has been up for ten minutes and is not ready"
           runbook: docs/operate/runbooks.md#nodenotready
       - alert: NoQuorum
-        expr: sum by (group) (silkkv_group_role{role="leader"}) == 0
+        expr: >-
+          sum by (job, cluster, namespace, cluster_id, group) (
+            silkkv_group_role{role="leader"} * ignoring (group, role, cluster_id) group_left (cluster_id) silkkv_node_info
+            or ignoring (cluster_id) silkkv_group_role{role="leader"}
+          ) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "group {{ $labels.group }} has no leader: its shards neither read nor write"
           runbook: docs/operate/runbooks.md#noquorum
       - alert: CommitsStalled
-        expr: max by (group) (silkkv_group_stalled_seconds) > 0
+        expr: >-
+          max by (job, cluster, namespace, cluster_id, group) (
+            silkkv_group_stalled_seconds * ignoring (group, cluster_id) group_left (cluster_id) silkkv_node_info
+            or ignoring (cluster_id) silkkv_group_stalled_seconds
+          ) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "group {{ $labels.group }} has a leader and writes to commit, but commits none"
           runbook: docs/operate/runbooks.md#commitsstalled
       - alert: LeaderFlapping
-        expr: max by (group) (changes(silkkv_group_term[15m])) > 4
+        expr: >-
+          max by (job, cluster, namespace, cluster_id, group) (
+            changes(silkkv_group_term[15m]) * ignoring (group, cluster_id) group_left (cluster_id) silkkv_node_info
+            or ignoring (cluster_id) changes(silkkv_group_term[15m])
+          ) > 4
         labels: {severity: warning}
         annotations:
           summary: "group {{ $labels.group }} had {{ $value }} elections in 15 minutes"
           runbook: docs/operate/runbooks.md#leaderflapping
       - alert: ReplicaLag
         expr: >-
-          max by (group) (silkkv_group_committed_index) - on (group) group_right ()
-          silkkv_group_applied_index > 10000
+          max by (job, cluster, namespace, cluster_id, group) (
+            silkkv_group_committed_index * ignoring (group, cluster_id) group_left (cluster_id) silkkv_node_info
+            or ignoring (cluster_id) silkkv_group_committed_index
+          ) - on (job, cluster, namespace, cluster_id, group) group_right () (
+            silkkv_group_applied_index * ignoring (group, cluster_id) group_left (cluster_id) silkkv_node_info
+            or ignoring (cluster_id) silkkv_group_applied_index
+          ) > 10000
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -76,22 +100,22 @@ groups:
           runbook: docs/operate/runbooks.md#placementalarm
       - alert: DebtGrowing
         expr: >-
-          sum by (instance) (silkkv_engine_debt_bytes) > 4e9
-          and sum by (instance) (deriv(silkkv_engine_debt_bytes[30m])) > 0
+          sum by (job, cluster, namespace, instance) (silkkv_engine_debt_bytes) > 4e9
+          and sum by (job, cluster, namespace, instance) (deriv(silkkv_engine_debt_bytes[30m])) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: "compaction of {{ $labels.instance }} is {{ $value | humanize1024 }}B behind, and more by the hour"
           runbook: docs/operate/runbooks.md#debtgrowing
       - alert: DiskWatermark
-        expr: disk_free_bytes / disk_total_bytes < 0.15
+        expr: disk_free_bytes{job="silkkv"} / disk_total_bytes < 0.15
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
           runbook: docs/operate/runbooks.md#diskwatermark
       - alert: DiskFull
-        expr: disk_free_bytes / disk_total_bytes < 0.05
+        expr: disk_free_bytes{job="silkkv"} / disk_total_bytes < 0.05
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
@@ -125,8 +149,8 @@ groups:
           runbook: docs/operate/runbooks.md#linkcut
       - alert: FsyncSlow
         expr: >-
-          sum by (instance) (rate(silkkv_raft_log_sync_seconds_sum[5m]))
-          / sum by (instance) (rate(silkkv_raft_log_sync_seconds_count[5m])) > 0.05
+          sum by (job, cluster, namespace, instance) (rate(silkkv_raft_log_sync_seconds_sum[5m]))
+          / sum by (job, cluster, namespace, instance) (rate(silkkv_raft_log_sync_seconds_count[5m])) > 0.05
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -134,7 +158,7 @@ groups:
           runbook: docs/operate/runbooks.md#fsyncslow
       - alert: SlowCalls
         expr: >-
-          histogram_quantile(0.99, sum by (le, instance, class)
+          histogram_quantile(0.99, sum by (le, job, cluster, namespace, instance, class)
           (rate(silkkv_call_seconds_bucket{class=~"short_.*"}[5m]))) > 0.25
         for: 10m
         labels: {severity: warning}
@@ -143,8 +167,8 @@ groups:
           runbook: docs/operate/runbooks.md#slowcalls
       - alert: Overloaded
         expr: >-
-          max by (instance) (max_over_time(silkkv_node_overloaded[1m])) == 1
-          or sum by (instance) (rate(silkkv_calls_failed_total{reason="overloaded"}[5m])) > 1
+          max by (job, cluster, namespace, instance) (max_over_time(silkkv_node_overloaded[1m])) == 1
+          or sum by (job, cluster, namespace, instance) (rate(silkkv_calls_failed_total{reason="overloaded"}[5m])) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -184,7 +208,7 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
           runbook: docs/operate/runbooks.md#openfiles
       - alert: LongPauses
-        expr: max by (instance) (jvm_gc_pause_seconds_max{job="silkkv"}) > 0.5
+        expr: max by (job, cluster, namespace, instance) (jvm_gc_pause_seconds_max{job="silkkv"}) > 0.5
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -218,21 +242,33 @@ groups:
           summary: "{{ $labels.instance }} dropped lines of its audit log"
           runbook: docs/operate/runbooks.md#auditlinesdropped
       - alert: BackupOld
-        expr: time() - max(silkkv_backup_last_timestamp_seconds > 0) > 26 * 3600
+        expr: >-
+          time() - (max by (job, cluster, namespace, cluster_id) (
+            silkkv_backup_last_timestamp_seconds * ignoring (kind, cluster_id) group_left (cluster_id) silkkv_node_info
+            or ignoring (cluster_id) silkkv_backup_last_timestamp_seconds
+          ) > 0) > 26 * 3600
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "the last backup or restore point is {{ $value | humanizeDuration }} old"
           runbook: docs/operate/runbooks.md#backupold
       - alert: RestorePointOld
-        expr: time() - max(silkkv_backup_last_timestamp_seconds{kind="point"} > 0) > 10 * 60
+        expr: >-
+          time() - (max by (job, cluster, namespace, cluster_id) (
+            silkkv_backup_last_timestamp_seconds{kind="point"} * ignoring (kind, cluster_id) group_left (cluster_id) silkkv_node_info
+            or ignoring (cluster_id) silkkv_backup_last_timestamp_seconds{kind="point"}
+          ) > 0) > 10 * 60
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "the last restore point is {{ $value | humanizeDuration }} old"
           runbook: docs/operate/runbooks.md#restorepointold
       - alert: BaseBackupLate
-        expr: time() - max(silkkv_backup_base_due_timestamp_seconds > 0) > 2 * 3600
+        expr: >-
+          time() - (max by (job, cluster, namespace, cluster_id) (
+            silkkv_backup_base_due_timestamp_seconds * ignoring (cluster_id) group_left (cluster_id) silkkv_node_info
+            or ignoring (cluster_id) silkkv_backup_base_due_timestamp_seconds
+          ) > 0) > 2 * 3600
         for: 5m
         labels: {severity: warning}
         annotations:

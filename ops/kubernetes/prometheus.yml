@@ -14,6 +14,9 @@ scrape_configs:
         regex: (.+);(.+)
         replacement: $1.silkkv-nodes.$2.svc:7402
         target_label: __address__
+      # Tells clusters apart, also while their pods do not answer.
+      - source_labels: [__meta_kubernetes_namespace]
+        target_label: namespace
     scheme: https
     tls_config: {ca_file: ca.crt}
     # Of a user with the role monitor.

@@ -119,6 +119,10 @@ public final class KvNode implements AutoCloseable {
             List.of());
     core = new NodeCore(config, machine, faults, closers, early);
     NodeMetrics metrics = closers.add("metrics", new NodeMetrics(core.replicas()));
+    metrics
+        .of(() -> config)
+        .with("cluster_id", config.get(Setting.CLUSTER_ID).toString())
+        .flag("node_info", _ -> true);
     metrics.of(machine::reopenedFiles).counter("tables_reopens", Long::doubleValue);
     StandardStreams.bindTo(metrics.registry(), "silkkv.log.dropped.lines");
     machine.tls().onRefusal(core.access()::refused);

@@ -21,6 +21,11 @@ class AlertRulesIT {
     assertPasses("backup-alerts-test.yaml");
   }
 
+  @Test
+  void otherClustersAndProgramsNeitherSilenceNorRaiseAlerts() throws Exception {
+    assertPasses("shared-alerts-test.yaml");
+  }
+
   private static void assertPasses(String file) throws Exception {
     Process promtool =
         new ProcessBuilder("promtool", "test", "rules", "src/test/resources/" + file)

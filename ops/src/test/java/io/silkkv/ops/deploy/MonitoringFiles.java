@@ -43,6 +43,7 @@ public final class MonitoringFiles {
       return promql
           .replace("$__rate_interval", "10s")
           .replace("$instance", ".*")
+          .replace("$members", ".*")
           .replace("$group", ".*")
           .replace("$shard", ".*");
     }
@@ -53,7 +54,7 @@ public final class MonitoringFiles {
           promql
               .replaceAll("\\{[^}]*}", " ")
               .replaceAll("\\[[^]]*]", " ")
-              .replaceAll("\\b(by|on|group_right|group_left) *\\([^)]*\\)", " ");
+              .replaceAll("\\b(by|on|ignoring|group_right|group_left) *\\([^)]*\\)", " ");
       Set<String> names = new TreeSet<>();
       Matcher name = NAME.matcher(rest);
       while (name.find()) {

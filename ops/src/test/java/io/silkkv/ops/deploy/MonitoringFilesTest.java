@@ -29,6 +29,47 @@ class MonitoringFilesTest {
         .containsExactly("a_bucket", "b:c");
   }
 
+  /** Series of other names are joined to such a selector, by all their labels. */
+  @Test
+  void aQueryOfMetricsThatOtherProgramsHaveNamesTheJob() throws IOException {
+    for (Query query : MonitoringFiles.queries()) {
+      if (!query.metrics().stream().allMatch(name -> name.startsWith("silkkv_"))) {
+        assertThat(query.promql()).as(query.where()).contains("{job=\"silkkv\"");
+      }
+    }
+  }
+
+  @Test
+  void noAlertAggregatesOverClusters() throws IOException {
+    for (JsonObject alert : MonitoringFiles.alerts()) {
+      assertThat(at(alert, "expr").getAsString())
+          .doesNotContainPattern(
+              "\\b(sum|min|max|avg|count)\\b(?! by \\((le, )?job, cluster, namespace\\b)");
+    }
+  }
+
+  @Test
+  void aDashboardShowsOnlyTheNodesOfTheChosenCluster() throws IOException {
+    for (Path file : MonitoringFiles.dashboards()) {
+      JsonObject board = MonitoringFiles.dashboard(file);
+      assertThat(at(board, "templating.list").getAsJsonArray().asList())
+          .filteredOn(variable -> at(variable, "name").getAsString().matches("instance|members"))
+          .isNotEmpty()
+          .allSatisfy(nodes -> {
+            assertThat(at(nodes, "query.query").getAsString()).contains("cluster_id=\"$cluster\"");
+            assertThat(nodes.getAsJsonObject().keySet()).doesNotContain("allValue");
+          });
+    }
+    for (Query query : MonitoringFiles.queries()) {
+      if (!query.where().startsWith("alert ")) {
+        String ofNodes = "\\w+\\{[^}]*instance=~\"\\$(instance|members)\"[^}]*}";
+        assertThat(new Query("", query.promql().replaceAll(ofNodes, "1")).metrics())
+            .as(query.where())
+            .isEmpty();
+      }
+    }
+  }
+
   @Test
   void everyAlertHasARunbookAndEveryRunbookAnAlert() throws IOException {
     List<String> headings =

@@ -219,11 +219,15 @@ class MonitoringIT {
       TestCluster.within(LIMIT)
           .untilAsserted(
               () -> assertThat(alerts(prometheus)).doesNotContain("NodeDown", "NoQuorum"));
+      String ofThisCluster =
+          "ALERTS{alertname='NoQuorum', cluster_id='" + cluster.local().spec().clusterId() + "'}";
       cluster.embedded().stop("n1");
       cluster.embedded().stop("n2");
       // Named as soon as it is seen; sent after the time that the rule waits.
       TestCluster.within(LIMIT)
           .untilAsserted(() -> assertThat(alerts(prometheus)).contains("NodeDown", "NoQuorum"));
+      TestCluster.within(LIMIT)
+          .untilAsserted(() -> assertThat(series(prometheus, ofThisCluster)).isPositive());
       cluster.embedded().start(List.of("n1", "n2"));
     } finally {
       process.destroyForcibly().waitFor();

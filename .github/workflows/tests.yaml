@@ -21,11 +21,13 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
+          # The runner may bring an update before 25.0.3.
+          check-latest: true
           cache: maven
       - run: .ci/install-maven "$RUNNER_TEMP" >>"$GITHUB_PATH"
       - run: mvn -B -ntp verify
@@ -35,7 +37,7 @@ jobs:
     timeout-minutes: 90
     steps:
       # The tests of upgrades build earlier releases from the history.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - run: .ci/in-debian system
@@ -49,7 +51,7 @@ jobs:
       matrix:
         part: [seeds, storage, clusters, upgrades, kubernetes, faults, chaos, sabotage, benchmarks]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - run: .ci/in-debian ${{ matrix.part }}

@@ -109,7 +109,7 @@ services:
   # http://127.0.0.1:9090, alerts included.
   prometheus:
     profiles: [monitoring]
-    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
+    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.16.0}
     depends_on: *after-certs
     restart: on-failure
     ports: ["127.0.0.1:9090:9090"]
@@ -121,7 +121,7 @@ services:
   # http://127.0.0.1:3000, without a login: it is read-only.
   grafana:
     profiles: [monitoring]
-    image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.0}
+    image: ${GRAFANA_IMAGE:-grafana/grafana:13.3.2}
     restart: on-failure
     ports: ["127.0.0.1:3000:3000"]
     environment:

@@ -152,6 +152,7 @@ class ApplyLagTest extends TransactionFixture {
     world.run(Duration.ofSeconds(5));
 
     assertThat(written).as("of 100 that are offered").isGreaterThan(85);
+    assertThat(group(followers.get(1)).applyLag()).isGreaterThan(FAILOVER);
   }
 
   @Test

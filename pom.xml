@@ -946,6 +946,25 @@
           <artifactId>maven-enforcer-plugin</artifactId>
           <version>3.8.0</version>
           <executions>
+            <!-- Also with "quick": other plugins fail on an older Maven, and name a version that is too old as well. -->
+            <execution>
+              <id>tools</id>
+              <phase>validate</phase>
+              <goals>
+                <goal>enforce</goal>
+              </goals>
+              <configuration>
+                <skip>false</skip>
+                <rules>
+                  <requireJavaVersion>
+                    <version>[25.0.3,)</version>
+                  </requireJavaVersion>
+                  <requireMavenVersion>
+                    <version>[3.10,)</version>
+                  </requireMavenVersion>
+                </rules>
+              </configuration>
+            </execution>
             <execution>
               <id>enforce</id>
               <phase>validate</phase>
@@ -954,12 +973,6 @@
               </goals>
               <configuration>
                 <rules>
-                  <requireJavaVersion>
-                    <version>[25,)</version>
-                  </requireJavaVersion>
-                  <requireMavenVersion>
-                    <version>[3.10,)</version>
-                  </requireMavenVersion>
                   <dependencyConvergence/>
                   <banDuplicatePomDependencyVersions/>
                   <requirePluginVersions>

@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # the launcher sets what this reads
 # The launcher's part for a source checkout: builds it when its sources have changed.
 
+readonly OLDEST_MAVEN=3.10
 stamp="$dist/sources.cksum"
 
 try_lock() { # LINK PID
@@ -48,16 +49,26 @@ is_current() {
   fi
 }
 
+# Sets version to Maven's. One that does not tell is left to fail in the build, with its own message.
+has_old_maven() {
+  local pattern="Apache Maven ($VERSION_PATTERN)"
+  [[ "$(cd / && build_with mvn -v 2>/dev/null </dev/null || true)" =~ $pattern ]] || return 1
+  version="${BASH_REMATCH[1]}"
+  is_older "$version" "$OLDEST_MAVEN"
+}
+
 # Prints why the jars cannot be built now, if so. A JVM loads classes from them for as long as it runs.
 build_obstacle() {
-  local running
+  local running version remedy="install $OLDEST_MAVEN or newer from https://maven.apache.org"
   running="$(command_lines)"
   if [[ "$running" == *"-Dsilkkv.lib=$lib "* ]]; then
     echo "processes of this build are running; stop them first"
   elif [[ "$running" == *"-Dmaven.multiModuleProjectDirectory=$root "* ]]; then
     echo "Maven is running in $root; wait for it"
   elif ! type -P mvn >/dev/null; then
-    echo "Maven is not on the PATH; install 3.10 or newer from https://maven.apache.org"
+    echo "Maven is not on the PATH; $remedy"
+  elif has_old_maven; then
+    echo "Maven $version is too old; $remedy"
   elif ! mkdir -p "$dist" 2>/dev/null || [[ ! -w "$dist" || ! -w "${dist%/*}" ]]; then
     echo "$dist is not writable; run this once as its owner"
   fi
@@ -123,12 +134,12 @@ show_build_steps() {
 
 # Maven's own choice of a JDK stands when it is new enough.
 build_with() {
-  local major own="${JAVA_HOME:-}"
+  local version own="${JAVA_HOME:-}"
   if [[ -z "$own" ]] && type -P javac >/dev/null; then
     own="$(dirname "$(dirname "$(readlink -f "$(type -P javac)")")")"
   fi
   find_version "${own:-/nonexistent}"
-  if ((major < OLDEST_JAVA)); then
+  if is_older "$version" "$OLDEST_JAVA"; then
     export JAVA_HOME="$java_home"
   fi
   "$@"

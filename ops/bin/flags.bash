@@ -127,21 +127,31 @@ find_node_of_up() {
   fi
 }
 
+# MiB that a JVM takes beside its heap and its off-heap limit: code, classes and threads.
+readonly rest=192
+
+# Sets memory to the MiB that the operator has declared.
+read_declared_memory() {
+  [[ "$SILKKV_MEMORY_MIB" =~ ^[0-9]{1,8}$ ]] || fail "SILKKV_MEMORY_MIB=$SILKKV_MEMORY_MIB is not a number of MiB, e.g. 1024"
+  memory=$((10#$SILKKV_MEMORY_MIB))
+}
+
+require_memory() { # WHO LEAST-MIB
+  ((memory >= $2)) || fail "$1 needs $2 MiB of memory, but only $memory MiB are allowed. Raise SILKKV_MEMORY_MIB or the limit of its container."
+}
+
 # Sets heap and direct, the off-heap limit, in MiB. The node derives cache, memtables and readers from
 # them (Sizing.java). What it leaves is for the collector's tables and the page cache of Raft logs.
 node_memory() {
   heap=256 direct=704
-  # The rest is code, classes and threads.
-  local own_heap rest=192 least=512 memory="${SILKKV_MEMORY_MIB:-}"
-  local small=$((heap + direct + rest))
-  if [[ -n "$memory" ]]; then
-    [[ "$memory" =~ ^[0-9]{1,8}$ ]] || fail "SILKKV_MEMORY_MIB=$memory is not a number of MiB, e.g. 1024"
-    memory=$((10#$memory))
+  local own_heap memory small=$((heap + direct + rest))
+  if [[ -n "${SILKKV_MEMORY_MIB:-}" ]]; then
+    read_declared_memory
   else
     memory="$(machine_memory)"
     [[ -n "$memory" && (-z "$child$of_up" || "$memory" -lt "$small") ]] || memory=$small
   fi
-  ((memory >= least)) || fail "a node needs $least MiB of memory, but only $memory MiB are allowed. Raise SILKKV_MEMORY_MIB or the limit of its container."
+  require_memory "a node" 512
   if ((memory < small)); then
     heap=$(((memory - rest) * 2 / 7))
     heap=$((heap < 128 ? 128 : heap > 256 ? 256 : heap))
@@ -205,6 +215,29 @@ node_flags() {
   use_node_archive "$heap"
 }
 
+# Shares the memory among the heap, the off-heap limit and the Lua processes, each at its largest: when a
+# container exceeds its limit, Kubernetes kills all its processes. A quarter of the heap's size is for
+# requests and replies (RespServerBuilder.java), so twice that is the least off-heap.
+gateway_memory() {
+  local lua_each=320 most_lua=4 least_jvm=192 most=512 # lua_each is the limit in LuaProcess.java
+  local memory spare heap direct lua mib
+  # Under 'silkkv up', the variable is for the nodes.
+  if [[ -n "${SILKKV_MEMORY_MIB:-}" && -z "$child" ]]; then read_declared_memory; else memory="$(machine_memory)"; fi
+  : "${memory:=$((rest + 2 * most + most_lua * lua_each))}"
+  require_memory "a gateway" $((rest + least_jvm))
+  spare=$((memory - rest))
+  heap=$(((spare < least_jvm + lua_each ? spare : spare - lua_each) * 2 / 3))
+  heap=$((heap < most ? heap : most))
+  fit_heap_to_user "$memory"
+  direct=$((heap < 2 * most ? heap / 2 : most))
+  ! user_size -XX:MaxDirectMemorySize= || direct=$mib
+  lua=$(((spare - heap - direct) / lua_each))
+  lua=$((lua < 0 ? 0 : lua < most_lua ? lua : most_lua))
+  spare=$((spare - heap - lua * lua_each))
+  direct=$((spare < direct ? direct : spare < most ? spare : most))
+  flags+=("-Xmx${heap}m" -Xms128m "-XX:MaxDirectMemorySize=${direct}m" "-Dsilkkv.lua-processes=$lua")
+}
+
 # ZGC keeps pauses below a millisecond, but works beside the program: it needs CPUs to spare (on two,
 # it costs a quarter of the write rate and its tail is no shorter).
 suits_zgc() { # CPUS
@@ -261,7 +294,13 @@ jvm_flags() { # COMMAND ARGUMENT...
   if [[ "$1" != node ]]; then
     flags+=(-Dlogback.configurationFile=silkkv-command-logback.xml)
   fi
-  flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders)
+  flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+  # With compact headers, the optimizing compiler of these JDKs can zero the start of an array's copy
+  # (JDK-8380060), which no checksum would notice. A vendor's build may have them on by default.
+  if ((java_major < 27)); then
+    flags+=(-XX:-UseCompactObjectHeaders)
+    ! user_gives '-XX:[+]UseCompactObjectHeaders' || overrule_user -XX:-UseCompactObjectHeaders
+  fi
   if ((java_major >= 26)); then
     flags+=(--enable-final-field-mutation=ALL-UNNAMED)
   fi
@@ -276,9 +315,8 @@ jvm_flags() { # COMMAND ARGUMENT...
       flags+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTRecordTraining -XX:-AOTReplayTraining)
       ;;
     resp)
-      # A quarter of the heap is for requests and replies (RespServerBuilder.java).
-      use_heap 512
-      flags+=(-Xms128m -XX:MaxDirectMemorySize=512m -XX:+ExitOnOutOfMemoryError "$regions" "${early_jit[@]}")
+      gateway_memory
+      flags+=(-XX:+ExitOnOutOfMemoryError "$regions" "${early_jit[@]}")
       (($(machine_cpus) >= 4)) || flags+=("${thrifty_jit[@]}")
       flags+=("${networked[@]}")
       low_pause

@@ -113,7 +113,6 @@ readonly RIVALS=(
   '-XX:(InitialTenuringThreshold|[+](Always|Never)Tenure)' -XX:MaxTenuringThreshold
   '-XX:(InitiatingHeapOccupancyPercent|G1IHOP)=' '-XX:(InitiatingHeapOccupancyPercent|G1IHOP)='
   '-XX:([-+]Use(LargePages|HugeTLBFS|SHM)|[+]UseZGC)' '-XX:[+]UseTransparentHugePages'
-  '-XX:(-UseCompressedClassPointers|LockingMode=|[+]UseHeavyMonitors|-UseObjectMonitorTable)' '-XX:[+]UseCompactObjectHeaders'
   '-XX:(-TieredCompilation|CompilationMode=|[+]Use(JVMCICompiler|GraalJIT)|CompileThreshold)' '-XX:(Tier|CompileThreshold)'
 )
 
@@ -155,8 +154,8 @@ log_before_user() { # FLAG...
   flags+=("$@")
 }
 
-# For an option of the user that cannot work.
-overrule_user() { # -DNAME=VALUE
+# For an option of the user that cannot work, or would damage data.
+overrule_user() { # OPTION
   extra+=("$1")
-  [[ "${_JAVA_OPTIONS:-}" != *"${1%%=*}="* ]] || _JAVA_OPTIONS+=" \"$1\""
+  [[ -z "${_JAVA_OPTIONS:-}" ]] || _JAVA_OPTIONS+=" \"$1\""
 }

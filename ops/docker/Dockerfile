@@ -4,7 +4,7 @@
 #   docker build -f ops/docker/Dockerfile .
 #                                 builds the distribution in a container: needs an engine only
 #
-# BASE_IMAGE needs bash, openssl and a Java runtime, 25 or newer.
+# BASE_IMAGE needs bash, openssl and a Java runtime, 25.0.3 or newer.
 ARG BASE_IMAGE=eclipse-temurin:25-jre
 ARG BUILD_IMAGE=maven:3-eclipse-temurin-25
 
@@ -27,6 +27,8 @@ COPY --from=build /src/ops/target/dist/bin /opt/silkkv/bin
 COPY --from=build /src/ops/target/dist/lib /opt/silkkv/lib
 # For bench and chaos; not on the class path of a node.
 COPY --from=build /src/ops/target/dist/lab /opt/silkkv/lab
+# Ends the build, and not the first container, if the base image's Java is too old.
+RUN /opt/silkkv/bin/silkkv --version
 # Nodes start sooner from an archive of their classes, which fits this image's Java only; they start
 # without it too. Before the settings below, which are not for the node that makes it.
 RUN /opt/silkkv/bin/silkkv archive || true

@@ -78,6 +78,7 @@ gateway:
   replicas: 2
   # Further options of "silkkv resp", e.g. [--prefix=cache/].
   args: []
+  # The heap and the Lua processes are fitted into the limit: 1Gi runs one script at a time, 2240Mi four.
   resources:
     requests: {cpu: 500m, memory: 1Gi}
     limits: {memory: 1Gi}

@@ -71,6 +71,11 @@ class LauncherTest {
     return home;
   }
 
+  /** The oldest that will do. */
+  private Path jdk25() throws IOException {
+    return fakeJdk("jdk25", "25.0.3");
+  }
+
   private Path write(String name, String text) throws IOException {
     Path file = dir.resolve(name);
     Files.createDirectories(file.getParent());
@@ -84,7 +89,7 @@ class LauncherTest {
 
   private Result runWith(Path launcher, String command, String... variables) throws Exception {
     Map<String, String> environment = new HashMap<>();
-    environment.put("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
+    environment.put("SILKKV_JAVA_HOME", jdk25().toString());
     for (int i = 0; i < variables.length; i += 2) {
       environment.put(variables[i], variables[i + 1]);
     }
@@ -115,8 +120,8 @@ class LauncherTest {
   }
 
   /** Where {@code silkkv archive} would write: for nodes, for commands, and for large nodes. */
-  private List<Path> archives(String javaVersion) throws Exception {
-    String jdk = fakeJdk("jdk" + javaVersion, javaVersion).toString();
+  private List<Path> archives() throws Exception {
+    String jdk = jdk25().toString();
     return run(script, Map.of("SILKKV_JAVA_HOME", jdk), "archive")
         .out()
         .lines()
@@ -127,7 +132,7 @@ class LauncherTest {
 
   @Test
   void anUpgradeInPlaceUsesNoOldArchiveThoughSizesAndTimesAreEqual() throws Exception {
-    for (Path archive : archives("25")) {
+    for (Path archive : archives()) {
       Files.writeString(archive, "classes");
     }
     assertThat(runWith(script, "node").out()).contains(".archive");
@@ -149,7 +154,7 @@ class LauncherTest {
     }
     Path lib = dir.resolve("dist/lib");
     Files.writeString(lib.resolve("jars.txt"), "lib/silkkv-node-2.jar:lib/grpc-api-2.jar");
-    assertThat(classPath(fakeJdk("jdk25", "25").toString(), command).replace(lib + "/", ""))
+    assertThat(classPath(jdk25().toString(), command).replace(lib + "/", ""))
         .isEqualTo("silkkv-node-2.jar:grpc-api-2.jar:silkkv-ops-2.jar");
 
     Files.delete(lib.resolve("grpc-api-2.jar"));
@@ -216,7 +221,7 @@ class LauncherTest {
 
   @Test
   void theFilesOfARestoreStayInATemporaryDirectoryThatRunsNoCode() throws Exception {
-    Files.writeString(fakeJdk("jdk25", "25").resolve("bin/java"), "#!/bin/sh\necho \"$TMPDIR\"\n");
+    Files.writeString(jdk25().resolve("bin/java"), "#!/bin/sh\necho \"$TMPDIR\"\n");
     Path asked = Files.createDirectory(dir.resolve("asked"));
     onlyRunsCodeIn(".cache");
 
@@ -259,7 +264,7 @@ class LauncherTest {
     }
 
     private Result runJava(String body) throws Exception {
-      Files.writeString(fakeJdk("jdk25", "25").resolve("bin/java"), STARTS + body + "\n");
+      Files.writeString(jdk25().resolve("bin/java"), STARTS + body + "\n");
       return runWith(script, "node");
     }
 
@@ -302,11 +307,7 @@ class LauncherTest {
     Result result =
         run(
             script,
-            Map.of(
-                "SILKKV_JAVA_HOME",
-                fakeJdk("jdk25", "25.0.3").toString(),
-                "SILKKV_JAVA_OPTS",
-                "-Xmx1g -Dx=y"),
+            Map.of("SILKKV_JAVA_HOME", jdk25().toString(), "SILKKV_JAVA_OPTS", "-Xmx1g -Dx=y"),
             "status",
             "--json");
     assertThat(result.err()).isEmpty();
@@ -322,13 +323,12 @@ class LauncherTest {
     Files.createDirectories(dir.resolve(".jdks"));
     Path newest = fakeJdk("jdk99", "99.0.1");
     Files.createSymbolicLink(dir.resolve(".jdks/newest"), newest);
-    Path older = fakeJdk("jdk25", "25.0.3");
+    Path older = jdk25();
     Result result =
         run(script, Map.of("JAVA_HOME", older.toString()), "node", "--config", "my file.yaml");
     assertThat(result.out().lines())
         .startsWith("jdk=jdk99")
         .contains(
-            "-XX:+UseCompactObjectHeaders",
             "-XX:-AOTAdapterCaching",
             "-XX:-AOTReplayTraining",
             "-XX:-OmitStackTraceInFastThrow",
@@ -338,13 +338,44 @@ class LauncherTest {
         .endsWith("io.silkkv.node.NodeMain", "--config", "my file.yaml");
   }
 
+  @ParameterizedTest
+  @CsvSource({"99.0.1, 99.0.5", "99.0.9, 99.0.10", "99, 99.0.1", "99.0.4, 99.0.4.1"})
+  void ofTwoUpdatesOfAJdkTheLaterOneIsUsed(String earlier, String later) throws Exception {
+    fakeJdk(".jdks/later", later);
+    Result result = run(script, Map.of("JAVA_HOME", fakeJdk("earlier", earlier).toString()), "kv");
+    assertThat(result.out()).startsWith("jdk=.jdks/later");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.0.3, node, true", "26.0.2, load, true", "27, node, false"})
+  void compactHeadersAreOffWhereTheyCorruptArrays(String version, String command, boolean off)
+      throws Exception {
+    String jdk = fakeJdk("jdk", version).toString();
+    assertThat(runWith(script, command, "SILKKV_JAVA_HOME", jdk).out().lines())
+        .filteredOn(flag -> flag.contains("CompactObjectHeaders"))
+        .isEqualTo(off ? List.of("-XX:-UseCompactObjectHeaders") : List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"JAVA_TOOL_OPTIONS", "SILKKV_JAVA_OPTS", "_JAVA_OPTIONS"})
+  void noOptionTurnsThoseHeadersOn(String variable) throws Exception {
+    Files.writeString(
+        jdk25().resolve("bin/java"),
+        STARTS + "printf '%s\\n' $JAVA_TOOL_OPTIONS \"$@\" $_JAVA_OPTIONS\n");
+    assertThat(runWith(script, "node", variable, "-XX:+UseCompactObjectHeaders").out().lines())
+        .filteredOn(flag -> flag.contains("CompactObjectHeaders"))
+        .last()
+        .asString()
+        .contains("-XX:-Use");
+  }
+
   @Test
   void aNodeStartsFromTheArchiveOfItsJavaWhenThereIsOne() throws Exception {
     Map<String, String> java25 =
-        Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString(), "_SILKKV_CHILD", "1");
+        Map.of("SILKKV_JAVA_HOME", jdk25().toString(), "_SILKKV_CHILD", "1");
     Map<String, String> java26 =
         Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk26", "26").toString(), "_SILKKV_CHILD", "1");
-    Path archive = archives("25").getFirst();
+    Path archive = archives().getFirst();
     assertThat(run(script, java25, "node").out()).doesNotContain("classes-", "-Xlog:cds");
 
     Files.createFile(archive);
@@ -356,9 +387,9 @@ class LauncherTest {
 
   @Test
   void anArchiveIsMadeAgainForAnUpdatedJdkAndOnlyThen() throws Exception {
-    Path home = fakeJdk("jdk25", "25");
+    Path home = jdk25();
     Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", home.toString());
-    Files.createFile(archives("25").get(0));
+    Files.createFile(archives().get(0));
     assertThat(run(script, jdk, "archive", "--if-missing").out()).isEmpty();
     assertThat(run(script, jdk, "node").out()).contains("-XX:+VerifySharedSpaces");
 
@@ -370,7 +401,7 @@ class LauncherTest {
 
   @Test
   void theTrialForAnArchiveGetsNoSettingOfTheRealNode() throws Exception {
-    Path home = fakeJdk("jdk25", "25");
+    Path home = jdk25();
     Files.writeString(home.resolve("bin/java"), "#!/bin/sh\nenv\n");
     assertThat(runWith(script, "node", "SILKKV_NODE_DATA_DIR", "/real").out()).contains("/real");
     assertThat(
@@ -390,7 +421,7 @@ class LauncherTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void atATerminalTheArchiveIsMadeAfterUpAndGivesWayToTheNextNode() throws Exception {
-    Path home = fakeJdk("jdk25", "25");
+    Path home = jdk25();
     Path making = dir.resolve("making");
     Files.writeString(
         home.resolve("bin/java"),
@@ -420,8 +451,8 @@ class LauncherTest {
 
   @Test
   void theNodeThatMakesAnArchiveUsesNone() throws Exception {
-    String jdk = fakeJdk("jdk25", "25").toString();
-    Files.createFile(archives("25").get(0));
+    String jdk = jdk25().toString();
+    Files.createFile(archives().get(0));
     String making = "-XX:AOTCacheOutput=/tmp/new";
     assertThat(
             run(script, Map.of("SILKKV_JAVA_HOME", jdk, "SILKKV_JAVA_OPTS", making), "node").out())
@@ -431,7 +462,7 @@ class LauncherTest {
 
   @Test
   void theCommandThatMakesAnArchiveUsesNone() throws Exception {
-    Files.writeString(archives("25").get(1), "classes");
+    Files.writeString(archives().get(1), "classes");
     assertThat(runWith(script, "kv", "SILKKV_JAVA_OPTS", "-Xshare:dump").out())
         .contains("-Xshare:dump")
         .doesNotContain(".archive");
@@ -445,7 +476,7 @@ class LauncherTest {
     "SILKKV_JAVA_OPTS, -XX:AOTMode=off"
   })
   void theUsersChoiceOfSharingReplacesEachArchive(String variable, String option) throws Exception {
-    for (Path archive : archives("25")) {
+    for (Path archive : archives()) {
       Files.writeString(archive, "classes");
     }
     assertThat(runWith(script, "node", variable, option).out()).doesNotContain(".archive");
@@ -456,7 +487,7 @@ class LauncherTest {
   @Test
   void eachKindOfKvAddsToTheArchiveOnceItGotAReply() throws Exception {
     Files.writeString(
-        fakeJdk("jdk25", "25").resolve("bin/java"),
+        jdk25().resolve("bin/java"),
         STARTS
             + """
             for word; do
@@ -468,7 +499,7 @@ class LauncherTest {
             done
             printf '%s\\n' "$@"
             """);
-    Path archive = archives("25").get(1);
+    Path archive = archives().get(1);
     Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", dir.resolve("jdk25").toString());
     for (String line : List.of("kv put a 1", "kv get a", "kv get a --cacert=ca.crt")) {
       assertThat(run(script, jdk, line.split(" ", -1)).out()).contains("DumpLoadedClassList");
@@ -485,14 +516,14 @@ class LauncherTest {
   @Test
   void theClassPathOfKvIsShortAndBeginsThatOfOtherCommands() throws Exception {
     write("dist/lib/ratis-server-1.jar", "");
-    String jdk = fakeJdk("jdk25", "25").toString();
+    String jdk = jdk25().toString();
     assertThat(classPath(jdk, "kv")).contains("silkkv-ops").doesNotContain("ratis");
     assertThat(classPath(jdk, "status")).startsWith(classPath(jdk, "kv")).contains("ratis");
   }
 
   @Test
   void withoutArgumentsJavaGetsNone() throws Exception {
-    Result result = run(script, Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString()));
+    Result result = run(script, Map.of("SILKKV_JAVA_HOME", jdk25().toString()));
     assertThat(result.out()).endsWith("io.silkkv.ops.OpsMain\n");
   }
 
@@ -508,13 +539,13 @@ class LauncherTest {
   @ParameterizedTest
   @CsvSource({"0, 0", "101, 1", "1, 2", "3, 3", "134, 134"})
   void aShortCommandEndsWithOneOnlyIfJavaMeantIt(int ofJava, int expected) throws Exception {
-    Files.writeString(fakeJdk("jdk25", "25").resolve("bin/java"), "#!/bin/sh\nexit " + ofJava);
+    Files.writeString(jdk25().resolve("bin/java"), "#!/bin/sh\nexit " + ofJava);
     assertThat(runWith(script, "status").exitCode()).isEqualTo(expected);
   }
 
   @Test
   void aShortCommandStartsOneJvmThatHasTheInput() throws Exception {
-    Files.writeString(fakeJdk("jdk25", "25").resolve("bin/java"), "#!/bin/sh\ncat >>~/read\n");
+    Files.writeString(jdk25().resolve("bin/java"), "#!/bin/sh\ncat >>~/read\n");
     prefix.addAll(List.of("sh", "-c", "echo value | \"$@\"", "sh"));
     assertThat(runWith(script, "status", "JAVA_TOOL_OPTIONS", "-Xmx1g").exitCode()).isZero();
     assertThat(dir.resolve("read")).hasContent("value");
@@ -523,7 +554,7 @@ class LauncherTest {
   @ParameterizedTest
   @CsvSource({"node", "resp", "up", "lock", "backup"})
   void aLongCommandTakesThePlaceOfTheLauncherOnceItsJvmHasStarted(String command) throws Exception {
-    Path java = fakeJdk("jdk25", "25").resolve("bin/java");
+    Path java = jdk25().resolve("bin/java");
     Files.writeString(java, STARTS + "echo $PPID; exit 1");
     assertThat(runWith(script, command, "JAVA_TOOL_OPTIONS", "-Xmx1g"))
         .isEqualTo(new Result(1, ProcessHandle.current().pid() + "\n", ""));
@@ -603,13 +634,13 @@ class LauncherTest {
     for (String jar : List.of("b.jar", "a.jar", "C.jar")) {
       Files.createFile(lib.resolve(jar));
     }
-    assertThat(classPath(fakeJdk("jdk25", "25").toString(), "node"))
+    assertThat(classPath(jdk25().toString(), "node"))
         .startsWith(lib + "/C.jar:" + lib + "/a.jar:" + lib + "/b.jar");
   }
 
   @Test
   void aNodeFitsIntoTheMemoryThatItHas() throws Exception {
-    String jdk = fakeJdk("jdk25", "25").toString();
+    String jdk = jdk25().toString();
     assertThat(nodeMemory(jdk, "4096")).containsExactly(1728, 1194);
     assertThat(nodeMemory(jdk, "1088")).containsExactly(256, 640);
     assertThat(nodeMemory(jdk, "892")).containsExactly(200, 500);
@@ -632,7 +663,7 @@ class LauncherTest {
 
   @Test
   void onlyTheProcessesOfAPeerSeeItsLibraries() throws Exception {
-    String jdk = fakeJdk("jdk25", "25").toString();
+    String jdk = jdk25().toString();
     assertThat(classPath(jdk, "bench", "cluster", "--systems=etcd,rheakv")).doesNotContain("peers");
     assertThat(classPath(jdk, "bench-worker", "silkkv")).doesNotContain("peers");
     assertThat(classPath(jdk, "bench-worker", "etcd")).endsWith("/lib/../peers/etcd/*");
@@ -652,12 +683,12 @@ class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1.8.0_292, 8", "21.0.9, 21"})
-  void aJdkThatIsTooOldIsRefusedWithARemedy(String version, int major) throws Exception {
+  @CsvSource({"1.8.0_292, 8.0", "21.0.9, 21.0.9", "25, 25", "25-ea, 25", "25.0.2.1, 25.0.2.1"})
+  void aJdkThatIsTooOldIsRefusedWithARemedy(String version, String shown) throws Exception {
     Result result =
         run(script, Map.of("SILKKV_JAVA_HOME", fakeJdk("old", version).toString()), "status");
     assertThat(result.exitCode()).isEqualTo(2);
-    assertThat(result.err()).contains("is Java " + major + ", but 25 or newer is needed");
+    assertThat(result.err()).contains("is Java " + shown + ", but 25.0.3 or newer is needed");
   }
 
   @Test
@@ -671,15 +702,14 @@ class LauncherTest {
   void aLinkToTheLauncherFindsItsInstallation() throws Exception {
     Path link = dir.resolve("link");
     Files.createSymbolicLink(link, script);
-    Result result =
-        run(link, Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString()), "status");
+    Result result = run(link, Map.of("SILKKV_JAVA_HOME", jdk25().toString()), "status");
     assertThat(result.exitCode()).isZero();
     assertThat(result.out()).contains("dist/lib/silkkv-ops-1.jar");
   }
 
   @Test
   void onlyTheWorkerOfTheEngineBenchmarkSeesRocksDb() throws Exception {
-    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
+    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", jdk25().toString());
     assertThat(run(script, jdk, "bench-worker", "engine").out()).contains("peers/rocksdb/*");
     assertThat(run(script, jdk, "bench", "engine").out()).doesNotContain("peers/");
   }
@@ -694,9 +724,9 @@ class LauncherTest {
 
   @Test
   void shortCommandsUseTheArchiveOfTheseVeryJars() throws Exception {
-    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
+    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", jdk25().toString());
     write("dist/lib/a.jar", "old");
-    Path archive = Files.writeString(archives("25").get(1), "classes");
+    Path archive = Files.writeString(archives().get(1), "classes");
     assertThat(run(script, jdk, "kv").out().lines()).contains("-XX:SharedArchiveFile=" + archive);
     assertThat(run(script, jdk, "up").out().lines()).contains("-XX:SharedArchiveFile=" + archive);
     write("dist/lib/a.jar", "upgraded");
@@ -737,7 +767,7 @@ class LauncherTest {
 
     @Test
     void nodesWithoutCompressedPointersHaveTheirOwnArchive() throws Exception {
-      List<Path> archives = archives("25");
+      List<Path> archives = archives();
       String small = "-XX:AOTCache=" + Files.createFile(archives.get(0));
       String large = "-XX:AOTCache=" + Files.createFile(archives.get(2));
       assertThat(node("SILKKV_MEMORY_MIB", "12288")).contains("-XX:+UseZGC", large);
@@ -776,7 +806,7 @@ class LauncherTest {
     @Test
     void aNodeOfUpStaysSmallWhenItIsStartedByHand() throws Exception {
       String config = write("my cluster/n1/node.yaml", "").toString();
-      Map<String, String> java = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
+      Map<String, String> java = Map.of("SILKKV_JAVA_HOME", jdk25().toString());
       assertThat(run(script, java, "node", "--config", config).out()).doesNotContain("-Xmx256m");
 
       ClusterSpec spec = new ClusterSpec(new UUID(1, 1), 3, 7400, 1, List.of(), 0, false);
@@ -887,6 +917,45 @@ class LauncherTest {
       assertThat(node()).contains("-Xmx704m", "-XX:ActiveProcessorCount=1");
     }
 
+    private Result gatewayWithin(long mib, String... variables) throws Exception {
+      write("machine/proc/self/cgroup", "0::/");
+      write("machine/proc/self/mountinfo", "1 0 0:1 / /cg rw shared:4 - cgroup2 cgroup2 rw");
+      write("machine/cg/memory.max", Long.toString(mib << 20));
+      return runWith(script, "resp", variables);
+    }
+
+    /** The JVM itself takes 192 MiB, and a Lua process 320. */
+    @ParameterizedTest
+    @CsvSource({
+      "512, 213, 107, 0",
+      "704, 128, 64, 1",
+      "1024, 341, 171, 1",
+      "1600, 512, 256, 2",
+      "2240, 512, 256, 4",
+      "8192, 512, 512, 4"
+    })
+    void aGatewayAndItsLuaProcessesFitItsLimit(int limit, int heap, int direct, int lua)
+        throws Exception {
+      assertThat(gatewayWithin(limit).out().lines())
+          .contains(
+              "-Xmx" + heap + "m",
+              "-XX:MaxDirectMemorySize=" + direct + "m",
+              "-Dsilkkv.lua-processes=" + lua);
+    }
+
+    @Test
+    void aGatewayHeedsTheSizesOfItsUser() throws Exception {
+      assertThat(gatewayWithin(2048, "SILKKV_JAVA_OPTS", "-Xmx1g").out().lines())
+          .contains("-XX:MaxDirectMemorySize=512m", "-Dsilkkv.lua-processes=1");
+      assertThat(gatewayWithin(2048, "JAVA_TOOL_OPTIONS", "-XX:MaxDirectMemorySize=1g").out())
+          .contains("-Dsilkkv.lua-processes=1");
+      assertThat(gatewayWithin(8192, "SILKKV_MEMORY_MIB", "1024").out()).contains("-Xmx341m");
+      assertThat(gatewayWithin(8192, "SILKKV_MEMORY_MIB", "512", "_SILKKV_CHILD", "1").out())
+          .as("the variable is for the nodes of up")
+          .contains("-Xmx512m");
+      assertThat(gatewayWithin(256).err()).contains("a gateway needs 384 MiB", "only 256 MiB");
+    }
+
     @Test
     void macOsHasNoProc() throws Exception {
       Files.delete(dir.resolve("machine/proc/meminfo"));
@@ -900,6 +969,9 @@ class LauncherTest {
   /** Built by plain Maven. The fake Maven copies the one source into the jar. */
   @Nested
   class InACheckout {
+    private static final String BUILD =
+        "lib=ops/target/dist/lib; mkdir $lib; cp node/src/main/A.java $lib/silkkv-ops-1.jar";
+
     private Path launcher;
     private Path source;
     private Path jar;
@@ -912,9 +984,11 @@ class LauncherTest {
       write("my tree/pom.xml", "<project/>");
       source = write("my tree/node/src/main/A.java", "one");
       jar = write("my tree/ops/target/dist/lib/silkkv-ops-1.jar", "one");
-      tool(
-          "mvn",
-          "lib=ops/target/dist/lib; mkdir $lib; cp node/src/main/A.java $lib/silkkv-ops-1.jar");
+      maven("3.10.0", BUILD);
+    }
+
+    private void maven(String version, String build) throws IOException {
+      tool("mvn", "[ $1 != -v ] || exec echo 'Apache Maven " + version + " (1a2b)'\n" + build);
     }
 
     /** Into the future, which no build catches up with. */
@@ -942,8 +1016,8 @@ class LauncherTest {
 
     @Test
     void aBuildNamesEachOfItsSteps() throws Exception {
-      tool(
-          "mvn",
+      maven(
+          "4.0.0-rc-5",
           """
           echo '[INFO] Building SilkKV engine 0.1.0      [2/8]'
           echo '[INFO] Downloading from central: a.jar'
@@ -990,9 +1064,27 @@ class LauncherTest {
       }
     }
 
+    @ParameterizedTest
+    @CsvSource({"3.8.7", "3.9.11"})
+    void anOlderMavenIsNotRunAndTheNeededOneIsNamed(String version) throws Exception {
+      maven(version, BUILD);
+      Files.delete(jar);
+      Result result = runWith(launcher, "up");
+      assertThat(result.exitCode()).isEqualTo(2);
+      assertThat(result.err()).contains("Maven " + version, "3.10 or newer").hasLineCount(1);
+    }
+
+    @Test
+    void mavenGetsTheLaunchersJdkIfItsOwnLacksAnUpdate() throws Exception {
+      maven("3.10.3", "echo \"$JAVA_HOME\" >~/used\n" + BUILD);
+      save("two");
+      assertThat(notes("JAVA_HOME", fakeJdk("early", "25.0.2").toString())).contains("building");
+      assertThat(dir.resolve("used")).hasContent(jdk25().toString());
+    }
+
     @Test
     void aFailedBuildIsReportedAndKeepsTheOldOne() throws Exception {
-      tool("mvn", "echo broken; exit 1");
+      maven("3.10.3", "echo broken; exit 1");
       save("two");
       assertThat(runWith(launcher, "status").exitCode()).isEqualTo(70);
       assertThat(jar).hasContent("one");

@@ -29,7 +29,7 @@ final class ExecutionTiers implements AutoCloseable {
   static final long MAX_STEPS = 1L << 32;
 
   /** A tier takes no more executions while those in it hold more values than this. */
-  static final long MAX_HELD_BYTES = 32 << 20;
+  static final long MAX_HELD_BYTES = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   private final EventLoop loop;
 

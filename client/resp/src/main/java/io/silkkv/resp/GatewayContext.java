@@ -30,7 +30,7 @@ record GatewayContext(
         loop,
         clock,
         metrics,
-        new Scripts(loop),
+        new Scripts(loop, settings.luaProcesses()),
         new ExecutionTiers(loop),
         new ValueCache(settings.bufferBytes() / 2),
         loop.ticker().nanoTime());

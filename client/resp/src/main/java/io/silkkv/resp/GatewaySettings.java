@@ -8,4 +8,5 @@ record GatewaySettings(
     boolean flush,
     boolean atomicDeletes,
     int maxConnections,
-    long bufferBytes) {}
+    long bufferBytes,
+    int luaProcesses) {}

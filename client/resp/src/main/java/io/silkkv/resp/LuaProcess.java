@@ -25,6 +25,9 @@ final class LuaProcess {
   static final int TICK_MILLIS = 100;
   static final int SCRIPT_MILLIS = 2000;
 
+  /** The most that a process takes. The launcher counts on it, in {@code flags.bash}. */
+  static final int MEMORY_MIB = 5 * (LuaMain.MEMORY_BYTES >> 20);
+
   private static final int START_MILLIS = 30_000;
   private static final int IDLE = -1;
 
@@ -39,7 +42,7 @@ final class LuaProcess {
       trap '' INT TERM
       exec "$@"
       """
-          .replace("%s", Integer.toString(5 * (LuaMain.MEMORY_BYTES >> 10)));
+          .replace("%s", Integer.toString(MEMORY_MIB << 10));
 
   private static final List<String> JVM_FLAGS =
       List.of(

@@ -19,6 +19,7 @@ public final class RespServerBuilder {
   public static final int DEFAULT_PORT = 6379;
   public static final String DEFAULT_PREFIX = "redis/";
   public static final int DEFAULT_MAX_CONNECTIONS = 10_000;
+  public static final int DEFAULT_LUA_PROCESSES = 4;
 
   private static final int MAX_PREFIX_BYTES = 1024;
   private static final long MIN_BUFFER_BYTES = 8 << 20;
@@ -36,6 +37,7 @@ public final class RespServerBuilder {
   private boolean atomicDeletes;
   private int maxConnections = DEFAULT_MAX_CONNECTIONS;
   private long bufferBytes = Math.max(MIN_BUFFER_BYTES, Runtime.getRuntime().maxMemory() / 4);
+  private int luaProcesses = DEFAULT_LUA_PROCESSES;
   private MeterRegistry registry = new CompositeMeterRegistry();
 
   RespServerBuilder(Supplier<KvClientBuilder> cluster) {
@@ -123,6 +125,19 @@ public final class RespServerBuilder {
     return this;
   }
 
+  /**
+   * Most child processes for scripts; default 4. Each may take 320 MiB beside the gateway's own
+   * memory. With none, scripts get an error.
+   */
+  public RespServerBuilder luaProcesses(int processes) {
+    if (processes < 0) {
+      throw new IllegalArgumentException(
+          "the number of Lua processes must be 0 or more but is " + processes);
+    }
+    luaProcesses = processes;
+    return this;
+  }
+
   /** Where the meters {@code silkkv.resp.*} go; by default nowhere. */
   public RespServerBuilder metrics(MeterRegistry meters) {
     registry = meters;
@@ -156,7 +171,8 @@ public final class RespServerBuilder {
             flush,
             atomicDeletes,
             maxConnections,
-            bufferBytes);
+            bufferBytes,
+            luaProcesses);
     return RespServer.start(address, tls, settings, cluster, registry, socketThreads);
   }
 }

@@ -29,6 +29,7 @@ final class ScriptWorker implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ScriptWorker.class);
 
+  private final boolean hasMemory;
   private final Path temporary;
   private final LongSupplier nanos;
   private final RandomGenerator seeds;
@@ -37,7 +38,11 @@ final class ScriptWorker implements AutoCloseable {
   private long nextStartNanos;
   private long roundNanos;
 
-  ScriptWorker(Path temporary, LongSupplier nanos, RandomGenerator seeds) {
+  /**
+   * @param hasMemory whether the gateway's memory has room for a process; if not, scripts fail
+   */
+  ScriptWorker(boolean hasMemory, Path temporary, LongSupplier nanos, RandomGenerator seeds) {
+    this.hasMemory = hasMemory;
     this.temporary = temporary;
     this.nanos = nanos;
     this.seeds = seeds;
@@ -92,6 +97,11 @@ final class ScriptWorker implements AutoCloseable {
   private LuaProcess process() {
     if (hasProcess()) {
       return Objects.requireNonNull(process);
+    } else if (!hasMemory) {
+      throw Refusal.ownLimit(
+          "ERR scripts are unavailable: Lua needs "
+              + LuaProcess.MEMORY_MIB
+              + " MiB beside the gateway's heap, so raise its memory limit");
     } else if (!closed && nanos.getAsLong() - nextStartNanos >= 0) {
       try {
         return LuaProcess.start(temporary, this::adopt);

@@ -28,10 +28,9 @@ import org.slf4j.LoggerFactory;
  * the first script.
  */
 final class Scripts implements AutoCloseable {
-  static final int WORKERS = 4;
-
   private static final Logger LOG = LoggerFactory.getLogger(Scripts.class);
-  private static final long MAX_HELD_BYTES = 64 << 20;
+  private static final long MAX_HELD_BYTES =
+      Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8);
   private static final int MAX_WARNINGS = 256;
   private static final ThreadLocal<ScriptWorker> CURRENT = new ThreadLocal<>();
 
@@ -39,8 +38,7 @@ final class Scripts implements AutoCloseable {
   private final ScriptCache cache = new ScriptCache();
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final List<ScriptWorker> workers;
-  private final ExecutorService threads =
-      Executors.newFixedThreadPool(WORKERS, new DefaultThreadFactory("silkkv-script", true));
+  private final ExecutorService threads;
 
   /** A stack, so that a further process starts only when all others are busy. */
   private final Deque<ScriptWorker> idle;
@@ -54,13 +52,17 @@ final class Scripts implements AutoCloseable {
   /** The values that unfinished rounds have read. Confined to the event loop. */
   private long heldBytes;
 
-  Scripts(EventLoop loop) {
+  Scripts(EventLoop loop, int processes) {
     this.loop = loop;
+    // Without processes, one worker still executes the other commands of a round.
+    int count = Math.max(1, processes);
+    threads = Executors.newFixedThreadPool(count, new DefaultThreadFactory("silkkv-script", true));
     Path temporary = Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
     workers =
-        Stream.generate(
-                () -> new ScriptWorker(temporary, loop.ticker()::nanoTime, new SplittableRandom()))
-            .limit(WORKERS)
+        Stream.generate(() ->
+                new ScriptWorker(
+                    processes > 0, temporary, loop.ticker()::nanoTime, new SplittableRandom()))
+            .limit(count)
             .toList();
     idle = new ConcurrentLinkedDeque<>(workers);
   }

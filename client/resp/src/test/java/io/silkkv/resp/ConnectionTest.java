@@ -36,7 +36,7 @@ class ConnectionTest {
     channel.freezeTime();
     var settings =
         new GatewaySettings(
-            new Databases(""), Login.REQUIRED, false, false, false, 1, BUFFER_BYTES);
+            new Databases(""), Login.REQUIRED, false, false, false, 1, BUFFER_BYTES, 1);
     var shared =
         new GatewayContext(
             settings, channel.eventLoop(), Clock.systemUTC(), new RespMetrics(meters));

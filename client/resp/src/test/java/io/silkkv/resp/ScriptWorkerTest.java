@@ -27,7 +27,7 @@ class ScriptWorkerTest {
 
   @BeforeAll
   static void start() {
-    worker = new ScriptWorker(dir, NANOS::get, new SplittableRandom(1));
+    worker = new ScriptWorker(true, dir, NANOS::get, new SplittableRandom(1));
   }
 
   @AfterAll
@@ -239,7 +239,7 @@ class ScriptWorkerTest {
   void afterAFailedStartScriptsAreRefusedForAWhile(@TempDir Path other) throws IOException {
     Path missing = other.resolve("missing");
     Script script = Script.of("return 1");
-    try (var unlucky = new ScriptWorker(missing, NANOS::get, new SplittableRandom(1))) {
+    try (var unlucky = new ScriptWorker(true, missing, NANOS::get, new SplittableRandom(1))) {
       assertThatThrownBy(() -> unlucky.compile(script)).hasMessageContaining("unavailable");
       Files.createDirectory(missing);
       assertThatThrownBy(() -> unlucky.compile(script)).isInstanceOf(Refusal.class);

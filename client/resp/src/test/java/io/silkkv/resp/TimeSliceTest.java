@@ -51,7 +51,7 @@ class TimeSliceTest {
           .build();
   private final GatewayContext shared =
       new GatewayContext(
-          new GatewaySettings(new Databases(""), Login.OFF, false, false, false, 1, 64 << 20),
+          new GatewaySettings(new Databases(""), Login.OFF, false, false, false, 1, 64 << 20, 1),
           channel.eventLoop(),
           Clock.systemUTC(),
           new RespMetrics(new SimpleMeterRegistry()));

@@ -41,6 +41,10 @@ public final class RespCommand implements Callable<Integer> {
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(2);
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
+  /** As many as the launcher finds memory for. */
+  private static final int LUA_PROCESSES =
+      Integer.getInteger("silkkv.lua-processes", RespServerBuilder.DEFAULT_LUA_PROCESSES);
+
   private final Console console;
 
   @Option(
@@ -199,7 +203,8 @@ public final class RespCommand implements Callable<Integer> {
               .serial(serial)
               .allowFlush(allowFlush)
               .atomicDeletes(atomicDeletes)
-              .maxConnections(maxConnections);
+              .maxConnections(maxConnections)
+              .luaProcesses(LUA_PROCESSES);
       return (cert == null || key == null ? builder : builder.tls(cert, key)).start();
     } catch (IllegalArgumentException e) {
       throw new OpsException(ExitCode.BAD_INPUT, String.valueOf(e.getMessage()), e);

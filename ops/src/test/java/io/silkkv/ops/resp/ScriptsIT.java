@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -75,6 +77,33 @@ class ScriptsIT {
     assertThat(
             one.pipeline(List.of(List.of("eval", "return 1", "0"), List.of("evalsha", sha, "0"))))
         .containsOnly(":1");
+  }
+
+  @Test
+  void withoutMemoryForLuaOnlyScriptsFail() throws IOException {
+    try (RespServer small = node.gateway().luaProcesses(0).start();
+        Wire wire = new Wire(small.address().getPort())) {
+      assertThat(
+              wire.pipeline(List.of(List.of("eval", "return 1", "0"), List.of("incr", "beside"))))
+          .satisfiesExactly(
+              script -> assertThat(script).asString().contains("raise its memory limit"),
+              other -> assertThat(other).isEqualTo(":1"));
+    }
+  }
+
+  @Test
+  void busyConnectionsStartNoMoreLuaProcessesThanAllowed() throws IOException {
+    Set<ProcessHandle> before = ProcessHandle.current().children().collect(Collectors.toSet());
+    try (RespServer small = node.gateway().luaProcesses(1).start();
+        Wire a = new Wire(small.address().getPort());
+        Wire b = new Wire(small.address().getPort())) {
+      // Each takes as long as the start of a process.
+      a.send(List.of(List.of("eval", "return 1", "1", "a")));
+      assertThat(b.call("eval", "return 2", "1", "z")).isEqualTo(":2");
+      assertThat(a.read(1)).containsExactly(":1");
+      assertThat(ProcessHandle.current().children().filter(child -> !before.contains(child)))
+          .hasSize(1);
+    }
   }
 
   @Test

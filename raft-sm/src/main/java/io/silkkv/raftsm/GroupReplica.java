@@ -436,10 +436,14 @@ public final class GroupReplica implements LocalGroup {
     return hosted().changeMembers(expected, voters);
   }
 
-  /** The replica has applied all that a leader had committed after this process started. */
   @Override
   public void caughtUp() {
-    raft.hosted().caughtUp();
+    hosted().voting().caughtUp(hosted().state().shardSet().index());
+  }
+
+  @Override
+  public @Nullable String voteBan() {
+    return hosted().voting().ban();
   }
 
   HostedGroup hosted() {

@@ -58,7 +58,10 @@ public interface GroupMember {
    */
   void mayVote(boolean allowed);
 
-  /** The group is there: what was forbidden before holds for it from now on. */
+  /**
+   * The group is there: what was forbidden before holds for it from now on. A leader that may not
+   * vote steps down.
+   */
   void enforce();
 
   /** Makes another replica lead; fails with a {@link ProposalException}. */

@@ -19,7 +19,6 @@ import io.silkkv.raftsm.repair.IntactPeers;
 import io.silkkv.raftsm.repair.Learners;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.status.RepairStatus;
-import io.silkkv.raftsm.status.ReplicaEvent;
 import io.silkkv.raftsm.transfer.ReplicaProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,26 +33,21 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A group's replica above its Raft library, which makes it and tells it what happens. Thread-safe;
  * entries are applied by one thread at a time. A failure to apply is reported as fatal.
  */
 public final class HostedGroup {
-  private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
-
   /** Flushed log that is kept at most for the receiver of a checkpoint. */
   private static final long HELD_LOG_BYTES = 1L << 30;
 
   private final long number;
-  private final VoteBan ban;
+  private final VotingRight voting;
   private final BooleanSupplier mayPurge;
   private final ReplicaNotifier notifier;
   private final ReplayedLog replayed;
   private final ApplyLag lag;
-  private final GroupMember member;
   private final GroupEnvironment environment;
   private final GroupState state;
   private final IntactPeers peers;
@@ -73,16 +67,22 @@ public final class HostedGroup {
       GroupMember member,
       VoteBan ban,
       BooleanSupplier mayPurge,
-      GroupEnvironment environment) {
+      GroupEnvironment environment)
+      throws IOException {
     this.number = start.shardSet().group();
     this.notifier =
         new ReplicaNotifier(number, environment.listener(), environment.shardSetsChanged());
     this.state = new GroupState(start, passed, log, notifier, environment.stateSetup());
     this.replayed = new ReplayedLog(environment.loggedBytes());
     this.lag = new ApplyLag(member);
-    this.ban = ban;
+    this.voting =
+        new VotingRight(
+            number,
+            ban,
+            member,
+            environment.listener(),
+            environment.threads().apply(ReplicaThreads.Work.LOG_RECLAIM));
     this.mayPurge = mayPurge;
-    this.member = member;
     this.environment = environment;
     this.peers = new IntactPeers(number, member, environment.copies(), lag);
     this.learners = new Learners(number, member, environment.copies());
@@ -212,26 +212,15 @@ public final class HostedGroup {
     notifier.installed(index);
   }
 
-  /** This replica has applied all that a leader had committed after it started. */
-  public void caughtUp() {
-    try {
-      if (ban.inForce()) {
-        ban.lift();
-        member.mayVote(true);
-        String index = Long.toString(state.shardSet().index());
-        environment
-            .listener()
-            .event(ReplicaEvent.of(ReplicaEvent.Kind.VOTES_AGAIN, number, "index", index));
-      }
-    } catch (IOException e) {
-      LOG.error("group {}: still does not vote, its ban cannot be deleted", number, e);
-    }
+  public VotingRight voting() {
+    return voting;
   }
 
   /** Begins the background work that is due. Call it every 100 ms; never waits. */
   public void tick(long committedIndex, long appliedIndex) {
     lag.tick(committedIndex, appliedIndex, writeRates());
     state.tick(() -> !holdsLog() && mayPurge.getAsBoolean());
+    voting.tick();
     repair.tick();
     learners.tick();
     preparations.tick();

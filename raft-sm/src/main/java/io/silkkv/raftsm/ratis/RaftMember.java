@@ -263,7 +263,7 @@ public final class RaftMember implements GroupMember {
   }
 
   @Override
-  public void mayVote(boolean allowed) {
+  public synchronized void mayVote(boolean allowed) {
     if (allowed) {
       transport.allowVotes(group);
       elections(LeaderElectionManagementRequest::newResume);
@@ -289,9 +289,19 @@ public final class RaftMember implements GroupMember {
 
   @Override
   public void enforce() {
-    if (transport.votesForbidden(group) && runs()) {
+    RaftServer.Division division = transport.division(group);
+    if (division != null && stopsElections() && leads()) {
+      stepDown(division);
+    }
+  }
+
+  /** Under the lock, or it could follow the end of the ban, and hold for good. */
+  private synchronized boolean stopsElections() {
+    boolean forbidden = transport.votesForbidden(group) && runs();
+    if (forbidden) {
       elections(LeaderElectionManagementRequest::newPause);
     }
+    return forbidden;
   }
 
   /** A group without members does not run, and holds no election. */

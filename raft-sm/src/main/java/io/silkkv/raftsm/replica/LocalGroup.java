@@ -88,8 +88,16 @@ public interface LocalGroup {
    */
   CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters);
 
-  /** This member has applied all that a leader had committed after this node started. */
+  /**
+   * This member has applied all that another one, as the leader, had committed after this node
+   * started and after its {@linkplain #voteBan vote ban} began. That ends the ban.
+   */
   void caughtUp();
+
+  /** Why this member takes no part in elections; null if it does. */
+  default @Nullable String voteBan() {
+    return null;
+  }
 
   /**
    * Whether it has a shard set. Until then it carries the shard with its own number, and no other.

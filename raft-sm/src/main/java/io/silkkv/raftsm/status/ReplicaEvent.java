@@ -49,7 +49,7 @@ public record ReplicaEvent(Kind kind, long shardId, Map<String, String> details)
     VOTES_AGAIN,
     /** The replica was taken out of this node and its files were deleted. */
     REMOVED,
-    /** The replica starts without something that it had, and does not vote: {@code cause}. */
+    /** The replica lacks something that it had, and does not vote: {@code cause}. */
     VOTE_BANNED,
     /** The shards that a group carries changed: {@code change}. */
     ROSTER_CHANGED,

@@ -22,11 +22,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether the node's groups have caught up since its start: each must have applied what its leader
  * had committed a moment ago, and have all its shards. Once caught up, a group stays so unless it
- * has to fetch shards: lag is shown by metrics, and no reason to take the node out of service.
+ * has to fetch shards or is banned from voting: lag is shown by metrics, and no reason to take the
+ * node out of service.
  *
  * <p>Groups without shards do not count, nor one that has long had no leader. A replica that a
  * running node gains counts only once it has caught up, or while it fetches shards. But a node that
@@ -55,8 +57,12 @@ public final class CatchUp {
   /** By group. */
   private final Map<Long, Target> targets = new ConcurrentHashMap<>();
 
-  /** The index that a group must reach, and when its leader told it. */
-  private record Target(long index, long at, boolean reached) {}
+  /**
+   * The index that a group must reach, and when its leader told it.
+   *
+   * @param banned whether the replica had a vote ban when it asked
+   */
+  private record Target(long index, long at, boolean banned, boolean reached) {}
 
   /** Groups whose leaders have not answered yet. */
   private final Set<Long> asking = ConcurrentHashMap.newKeySet();
@@ -106,7 +112,7 @@ public final class CatchUp {
   boolean isDue() {
     return targets.keySet().stream().anyMatch(number -> replicas.group(number) == null)
         || replicas.groups().stream()
-            .anyMatch(group -> !caughtUp.contains(group.number()) || isFetching(group));
+            .anyMatch(group -> !caughtUp.contains(group.number()) || hasFallenBack(group));
   }
 
   /** Asks the leaders that are known and were not asked yet, and notes progress. Call it often. */
@@ -115,13 +121,17 @@ public final class CatchUp {
     caughtUp.retainAll(targets.keySet());
     expected.removeIf(number -> !votes(maps.map(), number));
     for (LocalGroup group : replicas.groups()) {
-      if (isFetching(group)) {
+      if (hasFallenBack(group)) {
         caughtUp.remove(group.number());
       }
       if (!caughtUp.contains(group.number())) {
         poll(group);
       }
     }
+  }
+
+  private static boolean hasFallenBack(LocalGroup group) {
+    return isFetching(group) || group.voteBan() != null;
   }
 
   /** Damage has a check of its own. */
@@ -132,11 +142,13 @@ public final class CatchUp {
 
   private void poll(LocalGroup group) {
     long number = group.number();
-    if (!targets.containsKey(number)) {
+    if (!counts(targets.get(number), group)) {
+      targets.remove(number);
       ask(group);
     }
     Target target = targets.get(number);
     if (target == null
+        || !counts(target, group)
         || target.index() > group.state().appliedIndex()
         || !votes(maps.map(), number)) {
       return;
@@ -144,7 +156,8 @@ public final class CatchUp {
     if (!target.reached()) {
       // A vote needs the log only, and healing a shard may need a leader.
       group.caughtUp();
-      targets.replace(number, target, new Target(target.index(), target.at(), true));
+      targets.replace(
+          number, target, new Target(target.index(), target.at(), target.banned(), true));
     }
     if (!maps.confirmed() || !lack(group).isEmpty()) {
       return;
@@ -157,26 +170,33 @@ public final class CatchUp {
     }
   }
 
+  /** A vote ban ends only with a target that was asked for during that ban. */
+  private static boolean counts(@Nullable Target target, LocalGroup group) {
+    return target != null && (group.voteBan() == null || (target.banned() && !target.reached()));
+  }
+
   private void ask(LocalGroup group) {
     ReplicaState state = group.state();
     String leader = state.leaderPeerId();
-    // A new leader would ask its own stored address, which in a copy is that of the original.
-    boolean newLeader = state.role() == ReplicaState.Role.LEADER && !state.ready();
+    boolean banned = group.voteBan() != null;
+    // A new leader would ask its own stored address, which in a copy is that of the original. A
+    // banned one is about to step down, and cannot vouch for itself.
+    boolean unfit = state.role() == ReplicaState.Role.LEADER && (banned || !state.ready());
     long number = group.number();
-    if (leader != null && !newLeader && asking.add(number)) {
+    if (leader != null && !unfit && asking.add(number)) {
       CompletableFuture<OptionalLong> committed =
           state.ready()
               ? CompletableFuture.completedFuture(OptionalLong.of(state.committedIndex()))
               : leaders.committedIndex(number, leader);
       var _ =
           committed
-              .thenAccept(said -> said.ifPresent(index -> aimAt(number, index)))
+              .thenAccept(said -> said.ifPresent(index -> aimAt(number, index, banned)))
               .whenComplete((done, failure) -> asking.remove(number));
     }
   }
 
-  private void aimAt(long number, long index) {
-    targets.put(number, new Target(index, nanoTime.getAsLong(), false));
+  private void aimAt(long number, long index, boolean banned) {
+    targets.put(number, new Target(index, nanoTime.getAsLong(), banned, false));
   }
 
   /** The node is ready for the first time. */
@@ -200,8 +220,8 @@ public final class CatchUp {
       }
       String name = shards.size() == 1 ? "shard " + shards.get(0).shardId() : "group " + number;
       if (votes(map, number) && isOut.test(number)) {
-        checks.add(
-            new HealthReport.Check(name, true, "has no leader; the node serves the other groups"));
+        String detail = "has no leader; the node serves the other groups" + banOf(number);
+        checks.add(new HealthReport.Check(name, true, detail));
       } else if (votes(map, number) && !isNewReplica(number)) {
         checks.add(check(name, number));
       } else if (!started && isMissedIn(planned.replicas())) {
@@ -235,7 +255,13 @@ public final class CatchUp {
     }
     String lack = lack(group);
     return new HealthReport.Check(
-        name, false, lack.isEmpty() ? "compares itself with its leader" : lack);
+        name, false, (lack.isEmpty() ? "compares itself with its leader" : lack) + banOf(number));
+  }
+
+  private String banOf(long number) {
+    LocalGroup group = replicas.group(number);
+    String why = group == null ? null : group.voteBan();
+    return why == null ? "" : "; banned from voting until it has caught up, because " + why;
   }
 
   /** What a group still waits for; empty when nothing. */

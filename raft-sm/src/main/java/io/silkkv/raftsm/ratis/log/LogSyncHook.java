@@ -76,7 +76,12 @@ public final class LogSyncHook implements StateMachine.DataApi {
 
   /** The last entry that may be acknowledged. */
   public long durableIndex() {
-    return endMarker.end().index();
+    return durableEnd().index();
+  }
+
+  /** That entry, with its term. */
+  public LogEnd durableEnd() {
+    return endMarker.end();
   }
 
   @Override

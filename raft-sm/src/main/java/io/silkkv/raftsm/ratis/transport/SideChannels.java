@@ -2,11 +2,13 @@ package io.silkkv.raftsm.ratis.transport;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.stub.AbstractStub;
 import org.apache.ratis.util.PeerProxyMap;
 import org.apache.ratis.util.function.CheckedFunction;
@@ -34,6 +36,20 @@ final class SideChannels {
           Channel heartbeats = channel(RatisMember.HEARTBEAT_STUB, client);
           RatisMember.BLOCKING_STUB.set(
               client, RaftServerProtocolServiceGrpc.newBlockingStub(heartbeats));
+          return client;
+        };
+    RatisMember.CONNECTOR.set(proxies, connector);
+  }
+
+  /** Adds the outermost interceptor of all calls. Call it just before {@link #install}. */
+  void intercept(ClientInterceptor interceptor) {
+    var before = connector();
+    CheckedFunction<RaftPeer, Object, IOException> connector =
+        peer -> {
+          Object client = before.apply(peer);
+          for (RatisMember stub : List.of(RatisMember.ASYNC_STUB, RatisMember.HEARTBEAT_STUB)) {
+            stub.set(client, ((AbstractStub<?>) stub.get(client)).withInterceptors(interceptor));
+          }
           return client;
         };
     RatisMember.CONNECTOR.set(proxies, connector);

@@ -93,7 +93,8 @@ final class CatalogCommands {
       }
       console.out().print("\n" + table);
       if (spans.stream().anyMatch(span -> span.kind() == TimelineSpan.Kind.DAMAGED)) {
-        console.report("some restore points lack objects; 'silkkv backup verify' names them");
+        console.report(
+            "some restore points lack intact objects; 'silkkv backup verify' names them");
       }
     }
 
@@ -155,7 +156,8 @@ final class CatalogCommands {
         }
       }
       if (!intact) {
-        console.report("new backups would reuse damaged files: move them away, then take a backup");
+        console.report(
+            "take a new backup: it replaces the damaged files that the cluster still has");
       }
       return intact ? ExitCode.OK : ExitCode.NOT_FOUND;
     }

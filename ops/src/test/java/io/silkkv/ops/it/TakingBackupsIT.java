@@ -28,7 +28,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +35,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -57,7 +57,7 @@ class TakingBackupsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final Map<String, String> written = new TreeMap<>();
-  private final List<String> notes = new ArrayList<>();
+  private final List<String> notes = new CopyOnWriteArrayList<>();
   private Path root;
   private TestCluster cluster;
   private BackupCatalog catalog;
@@ -115,6 +115,17 @@ class TakingBackupsIT {
     if (notes.isEmpty() || source(next).equals(source(full))) {
       assertThat(next.copiedBytes()).isLessThan(large.length / 10);
     }
+  }
+
+  @Test
+  void storedFilesThatHaveRottedUnnoticedAreCopiedAgain(@TempDir Path dir) throws Exception {
+    catalog = BackupCatalog.at(dir);
+    put("a-rots", "value");
+    for (Backup.File file : take(TIMEOUT).backup().files()) {
+      Files.write(dir.resolve("files").resolve(file.sha256()), new byte[(int) file.bytes()]);
+    }
+
+    assertThat(content(take(TIMEOUT).backup())).isEqualTo(written);
   }
 
   @Test

@@ -166,10 +166,12 @@ public final class Archive {
     }
   }
 
-  /** Checks that no segment of a chain is missing or cut short. Reads none of them. */
+  /** Checks that no segment of a chain is missing or cut short. Reads only the marked ones. */
   public void checkComplete(SegmentChain chain) {
     try {
-      StoredSegments.of(catalog, chain).check(chain);
+      StoredSegments stored = StoredSegments.of(catalog, chain);
+      stored.check(chain);
+      stored.among(chain, catalog.marked()).forEach(this::segment);
     } catch (DamagedException e) {
       throw catalog.failure("read", e);
     }
@@ -213,7 +215,14 @@ public final class Archive {
     return stored.length;
   }
 
+  /** Points get no marks, because nothing builds on them. */
   private <M> M get(String path, Parser<M> parser) throws IOException {
+    return path.startsWith(SegmentId.FOLDER)
+        ? catalog.marks().recording(path, () -> decode(path, parser))
+        : decode(path, parser);
+  }
+
+  private <M> M decode(String path, Parser<M> parser) throws IOException {
     byte[] object;
     try (InputStream in = catalog.open(path)) {
       object = in.readNBytes(MAX_OBJECT_BYTES);

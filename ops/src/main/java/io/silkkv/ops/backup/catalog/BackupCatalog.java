@@ -23,10 +23,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.input.ProxyInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * ID                see {@link BackupIds}
  * </pre>
  *
- * {@link MarkedStore}, {@link Keyring} and {@link Archive} have the other objects.
+ * {@link MarkedStore}, {@link Keyring}, {@link DamageMarks} and {@link Archive} have the other
+ * objects.
  */
 public final class BackupCatalog implements AutoCloseable {
   static final String BACKUPS = "backups";
@@ -47,9 +50,13 @@ public final class BackupCatalog implements AutoCloseable {
   static final Pattern DESCRIPTION = Pattern.compile("(" + BackupIds.PATTERN + ")\\.json");
   private static final int BUFFER_BYTES = 256 << 10;
 
+  /** Java tells this error only by its text. */
+  private static final String EIO = "Input/output error";
+
   private final MarkedStore store;
   private final CommandRuntime runtime;
   private final Keyring keyring;
+  private final DamageMarks marks;
 
   /** A backup without its list of files. */
   public record Summary(
@@ -76,6 +83,7 @@ public final class BackupCatalog implements AutoCloseable {
     this.store = new MarkedStore(store);
     this.runtime = runtime;
     this.keyring = new Keyring(this, key);
+    this.marks = new DamageMarks(this.store);
   }
 
   public static BackupCatalog at(Path directory) {
@@ -197,7 +205,7 @@ public final class BackupCatalog implements AutoCloseable {
 
   void copy(Backup.File file, OutputStream out) throws IOException {
     for (String path : paths(file)) {
-      if (copy(file, path, out)) {
+      if (marks.recording(path, () -> copy(file, path, out))) {
         return;
       }
     }
@@ -228,25 +236,46 @@ public final class BackupCatalog implements AutoCloseable {
     return true;
   }
 
-  /** The plain content of an object. */
+  /** The plain content of an object. A bad sector is damage; an outage is none. */
   InputStream open(String path) throws IOException {
-    return keyring.encryption().decrypting(path, store.open(path));
+    InputStream stored =
+        new ProxyInputStream(store.open(path)) {
+          @Override
+          protected void handleIOException(IOException e) throws IOException {
+            throw EIO.equals(e.getMessage()) ? damaged(path, "cannot be read: " + EIO) : e;
+          }
+        };
+    return keyring.encryption().decrypting(path, stored);
   }
 
-  /** Checks that all files of a backup exist and have their size. Reads none of them. */
+  /** Checks that all files of a backup exist and have their size. Reads only the marked ones. */
   public void checkComplete(Backup backup) {
     try {
-      StoredFiles stored = files();
-      for (Backup.File file : backup.files()) {
-        ObjectStore.Item item = stored.find(file).orElse(null);
-        if (item == null) {
-          throw missing(file);
-        }
-        checkSize(
-            FILES + "/" + item.name(),
-            item.bytes(),
-            keyring.encryption().storedBytes(file.bytes()));
+      checkFiles(backup);
+    } catch (IOException e) {
+      throw failure("read", e);
+    }
+  }
+
+  void checkFiles(Backup backup) throws IOException {
+    StoredFiles stored = files();
+    for (Backup.File file : backup.files()) {
+      ObjectStore.Item item = stored.find(file).orElse(null);
+      if (item == null) {
+        throw missing(file);
       }
+      checkSize(
+          FILES + "/" + item.name(), item.bytes(), keyring.encryption().storedBytes(file.bytes()));
+      if (stored.isMarked(item)) {
+        copy(file, OutputStream.nullOutputStream());
+      }
+    }
+  }
+
+  /** The paths of the files and segments that readers have marked as damaged. */
+  public Set<String> marked() {
+    try {
+      return marks.list();
     } catch (IOException e) {
       throw failure("read", e);
     }
@@ -310,7 +339,7 @@ public final class BackupCatalog implements AutoCloseable {
   }
 
   StoredFiles files() throws IOException {
-    return new StoredFiles(store.list(FILES), keyring.encryption());
+    return new StoredFiles(store.list(FILES), marks.list(), keyring.encryption());
   }
 
   StoredFiles listFiles() {
@@ -330,6 +359,10 @@ public final class BackupCatalog implements AutoCloseable {
     return keyring.encryption().fileNames(file.sha256()).stream()
         .map(name -> FILES + "/" + name)
         .toList();
+  }
+
+  DamageMarks marks() {
+    return marks;
   }
 
   ObjectStore store() {

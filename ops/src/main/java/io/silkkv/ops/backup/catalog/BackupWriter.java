@@ -3,12 +3,14 @@ package io.silkkv.ops.backup.catalog;
 import io.silkkv.ops.backup.store.ObjectStore;
 import io.silkkv.ops.backup.store.OutageException;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.FileSystemException;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -24,8 +26,8 @@ public final class BackupWriter implements AutoCloseable {
 
   private final StoredFiles before;
 
-  /** By hash. */
-  private final Set<String> uploaded = ConcurrentHashMap.newKeySet();
+  /** By hash: whether a file that this writer has read or stored is intact. */
+  private final Map<String, Boolean> known = new ConcurrentHashMap<>();
 
   BackupWriter(
       BackupCatalog catalog, List<String> earlierIds, BackupLock ownLock, Consumer<String> notices)
@@ -42,10 +44,39 @@ public final class BackupWriter implements AutoCloseable {
     return BackupIds.next(earlierIds, taken, catalog.runtime().newId());
   }
 
-  /** Whether the destination has this content, where a restore can read it. Does no I/O. */
+  /** The size of the files that the destination had at the beginning. */
+  public long storedBytes() {
+    return before.bytes();
+  }
+
+  /**
+   * Whether the destination has this content, where a restore can read it, and without known
+   * damage. Does no I/O.
+   */
   public boolean has(Backup.File file) {
-    return uploaded.contains(file.sha256())
-        || before.intact(file).filter(item -> !item.archived()).isPresent();
+    return known.getOrDefault(
+        file.sha256(), before.intact(file).filter(item -> !item.archived()).isPresent());
+  }
+
+  /**
+   * Reads a file that it {@link #has}, unless it has read or stored that before. If the file proves
+   * unusable, it no longer has it.
+   *
+   * @param content is given what was read
+   */
+  public void reread(Backup.File file, OutputStream content) {
+    if (known.containsKey(file.sha256()) || !has(file)) {
+      return;
+    }
+    try {
+      catalog.copy(file, content);
+      known.put(file.sha256(), true);
+    } catch (DamagedException | FileSystemException e) {
+      notices.accept("replacing a stored file: " + UserFiles.reason(e));
+      known.putIfAbsent(file.sha256(), false);
+    } catch (IOException e) {
+      throw failure(e);
+    }
   }
 
   /** Begins to store a file. Its hash must be known, because its encryption depends on its name. */
@@ -57,7 +88,7 @@ public final class BackupWriter implements AutoCloseable {
     }
   }
 
-  /** Makes the backup exist, if all its files do. */
+  /** Makes the backup exist, if all its files do, and none is known to be damaged. */
   public void commit(Backup backup) {
     commit(backup, false);
   }
@@ -84,13 +115,16 @@ public final class BackupWriter implements AutoCloseable {
     ownLock.awaitNoPrune("", notices);
     // The keys of the destination may have changed since the backup began.
     var _ = catalog.ids();
-    StoredFiles stored = catalog.files();
-    for (Backup.File file : backup.files()) {
-      if (stored.find(file).isEmpty()) {
-        catalog.store().delete(BackupCatalog.descriptionPath(backup.id()));
-        throw new IOException(
-            catalog.paths(file).get(0) + " was deleted during the backup; run it again");
-      }
+    try {
+      catalog.checkFiles(backup);
+    } catch (DamagedException e) {
+      catalog.store().delete(BackupCatalog.descriptionPath(backup.id()));
+      throw new IOException(
+          e.getMessage()
+              + ": it was "
+              + (e.isMissing() ? "deleted" : "found damaged")
+              + " during the backup; run it again",
+          e);
     }
   }
 
@@ -150,7 +184,8 @@ public final class BackupWriter implements AutoCloseable {
       } catch (IOException e) {
         throw failure(e);
       }
-      uploaded.add(file.sha256());
+      known.put(file.sha256(), true);
+      catalog.marks().clear(path);
       return true;
     }
 

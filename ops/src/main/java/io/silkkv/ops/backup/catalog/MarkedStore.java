@@ -86,22 +86,12 @@ final class MarkedStore implements ObjectStore {
       return;
     }
     for (String path : known) {
-      if (exists(path)) {
+      if (store.exists(path)) {
         return;
       }
     }
     throw new IOException(
         "it was unmounted, emptied or replaced (" + known.get(0) + " is gone); bring it back");
-  }
-
-  /** By a read, because that is cheaper than a listing in S3. */
-  private boolean exists(String path) throws IOException {
-    try {
-      store.open(path).close();
-      return true;
-    } catch (NoSuchFileException e) {
-      return false;
-    }
   }
 
   /** Its result, and its failure, count only if the destination is still there afterwards. */

@@ -9,12 +9,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks whether restore points have all their objects, as far as names and sizes tell. Fails with
- * {@link OpsException}. Not thread-safe.
+ * Checks whether restore points have all their objects, as far as names, sizes and marks tell.
+ * Fails with {@link OpsException}. Not thread-safe.
  */
 final class PointIntegrity implements Predicate<PointName> {
   private final BackupCatalog catalog;
   private final StoredSegments segments;
+  private final Set<String> marked;
   private final Set<String> intactBases = new HashSet<>();
 
   /**
@@ -23,6 +24,7 @@ final class PointIntegrity implements Predicate<PointName> {
   PointIntegrity(BackupCatalog catalog, List<List<PointName>> pieces) {
     this.catalog = catalog;
     this.segments = new StoredSegments(catalog);
+    this.marked = catalog.marked();
     ParallelFetch ahead = new ParallelFetch(catalog.runtime());
     ahead.forEach(pieces, this::longestChain, (piece, chain) -> segments.want(chain));
     segments.load();
@@ -54,7 +56,7 @@ final class PointIntegrity implements Predicate<PointName> {
   private boolean hasChanges(RestorePoint point) {
     try {
       segments.check(point.getChanges());
-      return true;
+      return segments.among(point.getChanges(), marked).isEmpty();
     } catch (DamagedException e) {
       return false;
     }

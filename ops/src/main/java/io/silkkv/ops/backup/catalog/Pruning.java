@@ -104,6 +104,7 @@ public final class Pruning {
           return Optional.empty();
         }
         Garbage freed = unneeded.sweep(runs, locks, path -> delete(ownLock, path));
+        catalog.marks().sweep();
         store.deleteDrafts(locks.cutoff());
         ownLock.deleteExpired(locks);
         return Optional.of(freed);

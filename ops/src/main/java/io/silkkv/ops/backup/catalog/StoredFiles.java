@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** A listing of a destination's files, to be asked by their plain contents. Thread-safe. */
@@ -14,7 +15,11 @@ final class StoredFiles {
   /** By name. Objects with other names than a hash are not ours. */
   private final Map<String, ObjectStore.Item> items = new HashMap<>();
 
-  StoredFiles(List<ObjectStore.Item> listing, Encryption encryption) {
+  /** The paths that have {@link DamageMarks}. */
+  private final Set<String> marked;
+
+  StoredFiles(List<ObjectStore.Item> listing, Set<String> marked, Encryption encryption) {
+    this.marked = marked;
     this.encryption = encryption;
     listing.stream()
         .filter(item -> Sha256.isHex(item.name()))
@@ -27,9 +32,18 @@ final class StoredFiles {
         .findFirst();
   }
 
-  /** The object of a file, if it has the right size. */
+  /** The object of a file, if it has the right size and no mark. */
   Optional<ObjectStore.Item> intact(Backup.File file) {
-    return find(file).filter(item -> item.bytes() == encryption.storedBytes(file.bytes()));
+    return find(file)
+        .filter(item -> item.bytes() == encryption.storedBytes(file.bytes()) && !isMarked(item));
+  }
+
+  boolean isMarked(ObjectStore.Item item) {
+    return marked.contains(BackupCatalog.FILES + "/" + item.name());
+  }
+
+  long bytes() {
+    return items.values().stream().mapToLong(ObjectStore.Item::bytes).sum();
   }
 
   boolean hasAll(Backup backup) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -157,6 +158,13 @@ final class StoredSegments {
       segments.add(get(id).orElseThrow(() -> missing(id)));
     }
     return segments;
+  }
+
+  /** Those of a chain that have one of these paths. */
+  List<SegmentId.Listed> among(SegmentChain chain, Set<String> paths) throws DamagedException {
+    return paths.isEmpty()
+        ? List.of()
+        : along(chain).stream().filter(segment -> paths.contains(segment.path())).toList();
   }
 
   /** Checks that no segment of a chain is missing or cut short. */

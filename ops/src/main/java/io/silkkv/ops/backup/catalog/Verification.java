@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Reads every byte of backups and their restore points. A file that several share is read once. Not
- * thread-safe.
+ * Reads every byte of backups and their restore points. A file that several share is read once. It
+ * leaves {@link DamageMarks} on just those that are damaged. Not thread-safe.
  */
 public final class Verification {
   private final BackupCatalog catalog;
@@ -52,6 +52,8 @@ public final class Verification {
 
   /** A line for each damaged or missing object of a backup, or of the points that build on it. */
   List<String> problems(String id) {
+    // Only a mark that was listed is cleared.
+    var _ = catalog.marked();
     List<String> problems = new ArrayList<>();
     for (Backup.Shard shard :
         catalog.tryRead(id, problems::add).map(Backup::shards).orElse(List.of())) {

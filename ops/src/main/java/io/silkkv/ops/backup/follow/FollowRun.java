@@ -16,8 +16,10 @@ import io.silkkv.v1.SegmentChain;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +53,7 @@ final class FollowRun implements AutoCloseable {
   private Continuity continuity;
   private @Nullable PointName last;
 
-  /** The base, and then all backups, at the last check. */
+  /** The base, then all backups, then the objects that were marked, at the last check. */
   private List<String> checkedWith = List.of();
 
   private long pointsToCheck;
@@ -172,7 +174,8 @@ final class FollowRun implements AutoCloseable {
   }
 
   /**
-   * A new backup is also what an operator takes after damage, so it brings the next check forward.
+   * A mark of damage brings the next check forward. So does a new backup, which is what an operator
+   * takes after a loss.
    */
   private void check(Backup base, Draft draft) {
     if (!new RangeSequences(draft.cut().point()).covers(new RangeSequences(base))) {
@@ -181,10 +184,14 @@ final class FollowRun implements AutoCloseable {
     if (!draft.backupIds().contains(base.id())) {
       throw new GapException("backup " + base.id() + " was deleted");
     }
-    List<String> ids = Stream.concat(Stream.of(base.id()), draft.backupIds().stream()).toList();
+    List<String> ids =
+        Stream.of(List.of(base.id()), draft.backupIds(), new TreeSet<>(catalog.marked()))
+            .flatMap(Collection::stream)
+            .toList();
     if (--pointsToCheck <= 0 || !ids.equals(checkedWith)) {
       SegmentChain chain = draft.changes().chain();
-      catalog.checkComplete(base);
+      // Its description may be damaged too.
+      catalog.checkComplete(catalog.read(base.id()));
       catalog.archive().checkComplete(chain);
       long names =
           (long) base.files().size() * draft.backupIds().size()

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,8 +73,18 @@ public interface ObjectStore extends AutoCloseable {
     }
   }
 
-  /** Reads an object; {@link java.nio.file.NoSuchFileException} if it is missing. */
+  /** Reads an object; {@link NoSuchFileException} if it is missing. */
   InputStream open(String path) throws IOException;
+
+  /** By a read, because that is cheaper than a listing in S3. */
+  default boolean exists(String path) throws IOException {
+    try {
+      open(path).close();
+      return true;
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
 
   /** The objects of a folder, in any order; none if it is missing. */
   default List<Item> list(String folder) throws IOException {

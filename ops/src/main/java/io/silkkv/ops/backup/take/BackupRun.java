@@ -12,12 +12,16 @@ import io.silkkv.router.pace.RateLimit;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /** Takes backups of a cluster. When a source fails, it cuts again and keeps what it has copied. */
 public final class BackupRun {
   private static final int MAX_CUTS = 8;
+
+  /** The random part of a {@link Scrub} is what the rate allows in a second, and at most this. */
+  private static final long SAMPLE_BYTES = 64 << 20;
 
   private final AdminClient admin;
   private final Options options;
@@ -33,7 +37,7 @@ public final class BackupRun {
    */
   public record Options(Duration timeout, long bytesPerSecond) {}
 
-  /** Receives notes and progress, on the thread that takes the backup. */
+  /** Receives notes on any thread, and progress on the thread that takes the backup. */
   public interface Watcher {
     /** Why it takes longer. */
     void note(String text);
@@ -78,15 +82,20 @@ public final class BackupRun {
     String clusterId = map.clusterId().toString();
     String incarnationId = map.incarnationId().toString();
     try (BackupWriter writer = catalog.begin(watcher::note)) {
-      var sources =
-          new ReplicaSelector(
-              catalog.latestOf(incarnationId).map(Backup::shards).orElse(List.of()));
+      Optional<Backup> last = catalog.latestOf(incarnationId);
+      var sources = new ReplicaSelector(last.map(Backup::shards).orElse(List.of()));
       var cutter = new Cutter(admin, sources, nanoTime, clock, watcher::note);
       var rate = new RateLimit(options.bytesPerSecond(), nanoTime);
       long copied = 0;
       for (int cuts = 1; ; cuts++) {
         Cutter.Made made = cutter.cut(options.timeout());
-        CutCopier copy = new CutCopier(made.cut(), sources, writer, rate);
+        var scrub =
+            new Scrub(
+                last.map(Backup::taken).orElse(null),
+                made.taken(),
+                (double) Math.min(options.bytesPerSecond(), SAMPLE_BYTES) / writer.storedBytes(),
+                catalog.runtime().newId().hashCode());
+        CutCopier copy = new CutCopier(made.cut(), sources, writer, scrub, rate);
         try (Cut cut = made.cut()) {
           List<Backup.Shard> shards = copy.run(watcher);
           int level = cut.map().featureLevel();

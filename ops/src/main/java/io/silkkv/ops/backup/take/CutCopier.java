@@ -8,6 +8,8 @@ import io.silkkv.router.pace.RateLimit;
 import io.silkkv.v1.ExportImageResponse;
 import io.silkkv.v1.ReadImageFileResponse;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.commons.io.output.ProxyOutputStream;
 
 /**
  * Copies the files of a cut into the catalog, unless they are there. Each source node has a thread
@@ -41,6 +44,7 @@ final class CutCopier {
   private final Cut cut;
   private final ReplicaSelector sources;
   private final BackupWriter writer;
+  private final Scrub scrub;
   private final RateLimit rate;
   private final Map<Long, Backup.Shard> finished = new ConcurrentHashMap<>();
   private final AtomicInteger exported = new AtomicInteger();
@@ -48,10 +52,11 @@ final class CutCopier {
   private final AtomicLong reusedBytes = new AtomicLong();
   private final AtomicLong copiedBytes = new AtomicLong();
 
-  CutCopier(Cut cut, ReplicaSelector sources, BackupWriter writer, RateLimit rate) {
+  CutCopier(Cut cut, ReplicaSelector sources, BackupWriter writer, Scrub scrub, RateLimit rate) {
     this.cut = cut;
     this.sources = sources;
     this.writer = writer;
+    this.scrub = scrub;
     this.rate = rate;
   }
 
@@ -140,6 +145,9 @@ final class CutCopier {
     for (ExportImageResponse.File listed : image.getFilesList()) {
       String sha256 = node.digest(shardId, listed.getName()).awaitWithRetries().getSha256();
       var file = new Backup.File(listed.getName(), listed.getSize(), sha256);
+      if (scrub.test(file)) {
+        writer.reread(file, pacedSink());
+      }
       if (writer.has(file)) {
         reusedBytes.addAndGet(file.bytes());
       } else {
@@ -151,6 +159,19 @@ final class CutCopier {
     ByteString end = Objects.requireNonNullElse(shard.end(), ByteString.EMPTY);
     return new Backup.Shard(
         shardId, shard.start(), end, image.getSequence(), node.id(), files, image.getClockMillis());
+  }
+
+  /** Drops what it is given, at the rate of a copy. */
+  private OutputStream pacedSink() {
+    return new ProxyOutputStream(OutputStream.nullOutputStream()) {
+      @Override
+      protected void afterWrite(int bytes) throws InterruptedIOException {
+        LockSupport.parkNanos(rate.waitAfter(bytes));
+        if (Thread.currentThread().isInterrupted()) {
+          throw new InterruptedIOException("interrupted");
+        }
+      }
+    };
   }
 
   private void copyFile(CutNode node, long shardId, Backup.File file)

@@ -276,7 +276,7 @@ public class ArchiveTest {
   }
 
   @Test
-  void listOffersNoTimeThatNeedsAMissingOrShortObject() throws IOException {
+  void listOffersNoTimeThatNeedsAMissingShortOrMarkedObject() throws IOException {
     PointName intact = point();
     PointName first = point();
     PointName last = point();
@@ -287,6 +287,9 @@ public class ArchiveTest {
                 cluster, TimelineSpan.Kind.RESTORABLE, intact.taken(), intact.taken(), 1),
             new TimelineSpan(cluster, TimelineSpan.Kind.DAMAGED, first.taken(), last.taken(), 2));
 
+    Files.write(object, new byte[(int) Files.size(object)]);
+    assertThat(new Verification(catalog, bytes -> {}).problems(base.id())).hasSize(1);
+    assertThat(timeline().spans()).isEqualTo(spans);
     Files.write(object, new byte[1]);
     assertThat(timeline().spans()).isEqualTo(spans);
     Files.delete(object);

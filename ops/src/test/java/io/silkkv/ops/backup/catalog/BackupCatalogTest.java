@@ -1,5 +1,6 @@
 package io.silkkv.ops.backup.catalog;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.commons.io.input.BrokenInputStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +56,80 @@ class BackupCatalogTest extends CatalogContract {
 
     assertThat(new Retention(1, Duration.ZERO).expired(catalog, List.of(), notice -> {}))
         .containsExactly(older.id());
+  }
+
+  @Test
+  void retentionKeepsTheNewestBackupWithoutKnownDamage() throws IOException {
+    take("c", "intact");
+    Backup newest = take("c", "rotten");
+    rot(newest.files().get(0));
+    assertThat(problems(newest)).hasSize(1);
+
+    assertThat(new Retention(1, Duration.ZERO).expired(catalog, List.of(), notice -> {})).isEmpty();
+  }
+
+  @Test
+  void aBackupDoesNotCommitOnAFileThatIsFoundDamagedMeanwhile() throws IOException {
+    Backup old = take("c", "reused");
+    try (BackupWriter writer = begin()) {
+      rot(old.files().get(0));
+      assertThat(problems(old)).hasSize(1);
+      assertThatThrownBy(() -> writer.commit(describe(writer, "c", old.files())))
+          .hasMessageContaining("found damaged during the backup");
+    }
+    assertThat(catalog.ids()).containsExactly(old.id());
+  }
+
+  @Test
+  void aMarkEndsWhenItsFileIsRepairedOrPruned() throws IOException {
+    Backup backup = take("c", "one", "two", "six");
+    for (Backup.File file : backup.files()) {
+      rot(file);
+    }
+    assertThat(problems(backup)).hasSize(3);
+
+    store.put("files/" + backup.files().get(0).sha256(), "one".getBytes(UTF_8));
+    assertThatThrownBy(() -> catalog.checkComplete(backup)).hasMessageContaining("checksum");
+    assertThat(catalog.marked()).hasSize(2);
+    store.put("files/" + backup.files().get(1).sha256(), "two".getBytes(UTF_8));
+    assertThat(problems(backup)).hasSize(1);
+    assertThat(catalog.marked()).hasSize(1);
+    assertThat(new Pruning(catalog, List.of(backup.id())).run()).isPresent();
+    assertThat(catalog.marked()).isEmpty();
+  }
+
+  @Test
+  void aReaderWhoMayNotWriteReadsAllAndSaysWhatItCannotMark() throws IOException {
+    Backup backup = take("c", "rotten", "fine");
+    rot(backup.files().get(0));
+    catalog =
+        through((method, arguments) -> {
+          if (method.getName().matches("put|draft|delete")) {
+            throw new AccessDeniedException("read-only");
+          }
+          return method.invoke(store, arguments);
+        });
+
+    assertThat(problems(backup))
+        .singleElement()
+        .asString()
+        .contains("has a wrong checksum, and cannot be marked", "move it away");
+  }
+
+  @Test
+  void aBadSectorIsDamage() {
+    Backup backup = take("c", "unreadable");
+    catalog =
+        through((method, arguments) ->
+            method.getName().equals("open") && arguments[0].toString().startsWith("files/")
+                ? new BrokenInputStream(() -> new IOException("Input/output error")) {
+                  @Override
+                  public void close() {}
+                }
+                : method.invoke(store, arguments));
+
+    assertThat(problems(backup)).singleElement().asString().contains("cannot be read");
+    assertThat(catalog.marked()).hasSize(1);
   }
 
   @Test

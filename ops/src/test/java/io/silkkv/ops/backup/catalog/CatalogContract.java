@@ -3,10 +3,12 @@ package io.silkkv.ops.backup.catalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.backup.store.ObjectStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What holds for backups in any store. */
 public abstract class CatalogContract {
@@ -70,8 +73,30 @@ public abstract class CatalogContract {
             store + "/" + paths.get(1) + " has 2 bytes instead of 5 (_short of shard 2)",
             store + "/" + paths.get(2) + " is missing (_gone of shard 2)");
     try (BackupWriter next = begin()) {
-      assertThat(backup.files().subList(1, 4)).map(next::has).containsExactly(false, false, true);
+      assertThat(backup.files()).map(next::has).containsExactly(false, false, false, true);
     }
+  }
+
+  @Test
+  protected void aFileThatARestoreFoundDamagedIsStoredAgain(@TempDir Path scratch)
+      throws IOException {
+    Backup old = take("c", "flip");
+    Backup.File file = old.files().get(0);
+    rot(file);
+    assertThatThrownBy(() -> catalog.download(file, scratch.resolve("copy")))
+        .hasMessageContaining("wrong checksum");
+
+    try (BackupWriter writer = begin()) {
+      assertThat(writer.has(file)).isFalse();
+      writer.commit(describe(writer, "c", List.of(upload(writer, "flip"))));
+    }
+    assertThat(catalog.marked()).isEmpty();
+    assertThat(problems(old)).isEmpty();
+  }
+
+  /** Changes a stored file, but not its size. */
+  void rot(Backup.File file) throws IOException {
+    store.put("files/" + file.sha256(), new byte[(int) file.bytes()]);
   }
 
   @Test

@@ -73,6 +73,9 @@ class EncryptionTest {
           .singleElement()
           .asString()
           .contains(file + " fails authentication");
+      try (BackupWriter next = catalog.begin(notice -> {})) {
+        assertThat(backup.files()).map(next::has).containsExactly(false, true);
+      }
     }
   }
 

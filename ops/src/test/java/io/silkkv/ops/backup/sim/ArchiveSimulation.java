@@ -110,6 +110,27 @@ final class ArchiveSimulation {
     }
   }
 
+  /**
+   * Instead of {@link #run}: objects of a folder change but keep their size, and a verification
+   * finds them. Points must be restorable again long before the next base is due.
+   */
+  Promises runWithRot(String folder) throws InterruptedException {
+    try {
+      followers = 1;
+      live(4, () -> {});
+      promises.objectsLost = true;
+      store.objects.subMap(folder + "/", folder + "/~").values().stream()
+          .filter(object -> object.content.length > 0)
+          .forEach(object -> object.content[0] ^= 1);
+      start("verify", this::verify);
+      live(5, () -> {});
+      promises.checkFresh(cluster(), "", "points build on damage");
+      return promises;
+    } finally {
+      scheduler.end();
+    }
+  }
+
   private ModelCluster cluster() {
     return clusters.getLast();
   }

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code -Dsilkkv.simulate=SEED} repeats one run, and prints its trace. */
 class ArchiveSimulationTest {
@@ -26,6 +28,13 @@ class ArchiveSimulationTest {
     } else {
       simulate(only, 1, System.out::println);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"files", "changes", "backups"})
+  void aFollowerBuildsNoPointsOnKnownDamage(String folder) throws InterruptedException {
+    var simulation = new ArchiveSimulation(Seeded.ofThisRun(), scratch, line -> {});
+    assertThat(simulation.runWithRot(folder).findings).isEmpty();
   }
 
   @Test

@@ -25,6 +25,7 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.DataArgument;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.certs.CertsCommand;
 import io.silkkv.ops.engine.EngineCommand;
@@ -223,6 +224,7 @@ public final class OpsMain {
     commands.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     commands.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     takeBytesAsTyped(commands);
+    Units.takeWholeNumbers(commands);
     commands.setExecutionStrategy(parsed -> {
       KvCommand.refuseHelpAsValue(parsed);
       for (CommandLine command : parsed.asCommandLineList()) {

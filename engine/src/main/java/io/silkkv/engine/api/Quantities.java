@@ -5,24 +5,23 @@ import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.LoggerFactory;
 
 /**
- * Reads the sizes, rates and durations of settings and flags. Case and spaces around a number do
- * not matter.
+ * Reads the whole numbers, sizes, rates and durations of settings, flags and files. Spaces around a
+ * number do not matter. Nor does case, but a unit that other programs read otherwise is refused:
+ * {@code 6M} may be months, and {@code 100Mb/s} bits.
  *
  * <pre>
+ * whole    = ["-"] number                  without a remainder, such as 86400000.0 or 8.64e7
  * size     = number ["B" | prefix ["B" | "i" | "iB"]]
  * prefix   = "K" | "M" | "G" | "T"
  * rate     = size ["/s"]
  * duration = number | number unit {number unit}
  * unit     = "ns" | "us" | "ms" | "s" | "m" | "min" | "h" | "d" | "w"
- * number   = ["+"] digits ["." digits]
+ * number   = ["+"] digits ["." digits] ["e" ["+" | "-"] digits]
  * </pre>
  *
  * <p>KB, MB, GB and TB are powers of 1000. The other units are powers of 1024: {@code 2GiB}, {@code
@@ -30,7 +29,12 @@ import org.slf4j.LoggerFactory;
  * IllegalArgumentException} that quotes the text and shows a form that works.
  */
 public final class Quantities {
-  private static final String NUMBER = "\\+?(\\d{1,40}(?:\\.\\d{1,40})?)\\s*";
+  /** What is wrong with a duration such as {@code 6M}. */
+  public static final String MONTHS_OR_MINUTES =
+      "may count months or minutes; write d for days, or m for minutes";
+
+  private static final String NUMBER = "\\+?(\\d{1,40}(?:\\.\\d{1,40})?(?:e[+-]?\\d{1,3})?)\\s*";
+  private static final Pattern SIGNED = Pattern.compile("(?:-(?!\\+))?" + NUMBER);
   private static final Pattern PLAIN = Pattern.compile(NUMBER);
   private static final Pattern SIZE = Pattern.compile(NUMBER + "(?:b?|([kmgt])(i?b?))");
   private static final Pattern RATE = Pattern.compile(SIZE.pattern() + "\\s*(?:/s)?");
@@ -48,13 +52,29 @@ public final class Quantities {
           "d", Duration.ofDays(1),
           "w", Duration.ofDays(7));
 
-  private static final Pattern MAYBE_MONTHS = Pattern.compile("[^a-zA-Z]*M(?![a-zA-Z])");
-  private static final int MAX_WARNINGS = 64;
-
-  /** The durations that were warned of, since a setting is read several times. Thread-safe. */
-  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+  private static final Pattern MAYBE_MONTHS = Pattern.compile("[^a-df-zA-DF-Z]*M(?![a-zA-Z])");
+  private static final Pattern MAYBE_BITS = Pattern.compile("[KMGT]i?b");
+  private static final Pattern MAYBE_THOUSANDS = Pattern.compile("[+-]?[1-9]\\d{0,2}\\.000");
 
   private Quantities() {}
+
+  /** A whole number, also as programs write one that they keep in floating point. */
+  public static long whole(String text) {
+    String number = normalized(text);
+    if (MAYBE_THOUSANDS.matcher(number).matches()) {
+      throw refused(text, "may have a decimal point or a thousands separator; write only digits");
+    }
+    if (!SIGNED.matcher(number).matches()) {
+      throw refused(text, "is not a whole number; write only digits");
+    }
+    BigDecimal value = new BigDecimal(number);
+    try {
+      return value.longValueExact();
+    } catch (ArithmeticException e) {
+      throw refused(
+          text, value.stripTrailingZeros().scale() > 0 ? "has a fraction" : "is too large");
+    }
+  }
 
   /** A size, rounded to whole bytes. */
   public static long bytes(String text) {
@@ -63,7 +83,16 @@ public final class Quantities {
 
   /** A rate, rounded to whole bytes per second. */
   public static long bytesPerSecond(String text) {
-    return size(text, RATE, "is not a rate; write for example 200MB/s or 64MiB/s");
+    long rate = size(text, RATE, "is not a rate; write for example 200MB/s or 64MiB/s");
+    if (mayBeBits(text)) {
+      throw refused(text, "may count bits or bytes; write bytes with a capital B, as in 200MB/s");
+    }
+    return rate;
+  }
+
+  /** Whether the unit of a rate is written as that of bits is, such as Mb. */
+  public static boolean mayBeBits(String text) {
+    return MAYBE_BITS.matcher(text).find();
   }
 
   private static long size(String text, Pattern form, String complaint) {
@@ -82,12 +111,14 @@ public final class Quantities {
   }
 
   /**
-   * A duration. It is never rounded, because 0 often means "never". One that {@link #mayBeMonths}
-   * is read as minutes, so that a node starts with the file that it has, and is logged.
+   * A duration. It is never rounded, because 0 often means "never".
    *
    * @param unit of the result, and of a number that has none
    */
   public static long duration(String text, TimeUnit unit) {
+    if (mayBeMonths(text)) {
+      throw refused(text, MONTHS_OR_MINUTES);
+    }
     String units = unit.name().toLowerCase(Locale.ROOT);
     String normalized = normalized(text);
     if (PLAIN.matcher(normalized).matches()) {
@@ -103,24 +134,12 @@ public final class Quantities {
       nanos = nanos.add(new BigDecimal(part.group(1)).multiply(new BigDecimal(given.toNanos())));
       part.region(part.end(), normalized.length());
     } while (part.regionStart() < normalized.length());
-    long duration = whole(text, nanos, unit.toNanos(1), units);
-    warnOfMonths(text);
-    return duration;
+    return whole(text, nanos, unit.toNanos(1), units);
   }
 
   /** Whether the first unit of a duration is a capital M, which other programs read as months. */
   public static boolean mayBeMonths(String text) {
     return MAYBE_MONTHS.matcher(text).lookingAt();
-  }
-
-  private static void warnOfMonths(String text) {
-    if (mayBeMonths(text) && WARNED.size() < MAX_WARNINGS && WARNED.add(text)) {
-      // Looked up only now, because starting the log delays a short command.
-      LoggerFactory.getLogger(Quantities.class)
-          .warn(
-              "The M in the duration '{}' means minutes, not months; write m for minutes, or d for days",
-              text.strip());
-    }
   }
 
   private static long whole(String text, BigDecimal amount, long divisor, String units) {

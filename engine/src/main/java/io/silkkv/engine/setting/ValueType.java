@@ -200,7 +200,7 @@ public record ValueType<T>(
   }
 
   private static long whole(String text) {
-    return form("a whole number", Long::valueOf).parse(text.strip());
+    return form("a whole number", Quantities::whole).parse(text.strip());
   }
 
   private static ValueType<Long> duration(TimeUnit unit, String symbol, long min, long max) {

@@ -20,6 +20,7 @@ class QuantitiesTest {
     "32 MiB, 33554432",
     "2g, 2147483648",
     "1kb, 1000",
+    "1.073741824e+09, 1073741824",
     "0.1KiB, 102",
     "1TiB, 1099511627776",
     "9223372036854775807, 9223372036854775807"
@@ -37,6 +38,9 @@ class QuantitiesTest {
     "1.5 s, 1500",
     "1h30m, 5400000",
     "2min, 120000",
+    "2MIN, 120000",
+    "1H30M, 5400000",
+    "8.64E7, 86400000",
     "1d, 86400000",
     "1w, 604800000",
     "2000us, 2"
@@ -46,7 +50,8 @@ class QuantitiesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "GB", "-1", "1.5", "1,5GB", "1e3", "10s", "1MB/s", "9999999TiB"})
+  @ValueSource(
+      strings = {"", "GB", "-1", "1.5", "1,5GB", "1e-3", "1e999", "10s", "1MB/s", "9999999TiB"})
   void whatIsNoSizeIsQuoted(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Quantities.bytes(text))
@@ -59,5 +64,46 @@ class QuantitiesTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Quantities.duration(text, TimeUnit.SECONDS))
         .withMessageStartingWith("'" + text + "' is ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"+7, 7", "86400000.0, 86400000", "8.64E+07, 86400000", "-1e3, -1000", "0.000, 0"})
+  void wholeNumbers(String text, long number) {
+    assertThat(Quantities.whole(text)).isEqualTo(number);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "1.5|fraction",
+        "15e-1|fraction",
+        "1e19|too large",
+        "1e999999999|only digits",
+        "60.000|thousands",
+        "60,000|only digits",
+        "-+1|only digits",
+        "NaN|only digits"
+      })
+  void whatIsNoWholeNumberSaysWhy(String text, String why) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Quantities.whole(text))
+        .withMessageContaining(why);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"6M", " 1.5 M", "6M15d", "6e0M"})
+  void whatMayBeMonthsIsRefused(String text) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Quantities.duration(text, TimeUnit.MILLISECONDS))
+        .withMessageContaining("months or minutes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"100Mb/s", "1Gb", "64 Mib/s"})
+  void aRateThatMayCountBitsIsRefused(String text) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Quantities.bytesPerSecond(text))
+        .withMessageContaining("bits or bytes");
   }
 }

@@ -40,7 +40,9 @@ public final class ByteSize {
     try {
       bytes = rate ? Quantities.bytesPerSecond(whole) : Quantities.bytes(whole);
     } catch (IllegalArgumentException e) {
-      throw refused(name, text, rate);
+      throw rate && Quantities.mayBeBits(text)
+          ? new OpsException(ExitCode.BAD_INPUT, name + ": " + e.getMessage(), e)
+          : refused(name, text, rate);
     }
     if (bytes > MAX_BYTES) {
       throw refused(name, text, rate);

@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
+import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -14,10 +15,6 @@ import picocli.CommandLine.TypeConversionException;
  * flag's own unit. Each command checks its own ranges. A duration that may be months is refused.
  */
 public final class Units {
-  /** What is wrong with a duration such as {@code 6M}. */
-  public static final String MONTHS_OR_MINUTES =
-      "may count months or minutes; write d for days, or m for minutes";
-
   private static final Pattern WITH_UNIT = Pattern.compile(".*\\d\\s*\\p{Alpha}+\\s*");
 
   private Units() {}
@@ -78,10 +75,18 @@ public final class Units {
     }
   }
 
+  /** Lets every flag without a unit take a {@linkplain Quantities#whole whole number}. */
+  public static void takeWholeNumbers(CommandLine commands) {
+    ITypeConverter<Long> wide = text -> whole(text, Quantities::whole);
+    ITypeConverter<Integer> narrow = text -> narrow(text, wide.convert(text));
+    commands.registerConverter(long.class, wide).registerConverter(Long.class, wide);
+    commands.registerConverter(int.class, narrow).registerConverter(Integer.class, narrow);
+  }
+
   /** A duration that must name its unit; empty unless it is a whole number of {@code unit}. */
   public static OptionalLong duration(String text, TimeUnit unit) {
     try {
-      return WITH_UNIT.matcher(text).matches() && !Quantities.mayBeMonths(text)
+      return WITH_UNIT.matcher(text).matches()
           ? OptionalLong.of(Quantities.duration(text, unit))
           : OptionalLong.empty();
     } catch (IllegalArgumentException e) {
@@ -90,7 +95,9 @@ public final class Units {
   }
 
   private static double fractional(String text, TimeUnit unit) {
-    refuseMonths(text);
+    if (Quantities.mayBeMonths(text)) {
+      throw new TypeConversionException("'" + text + "' " + Quantities.MONTHS_OR_MINUTES);
+    }
     // First, because Java would read 1d as the number 1.
     OptionalLong micros = duration(text, TimeUnit.MICROSECONDS);
     if (micros.isPresent()) {
@@ -106,14 +113,7 @@ public final class Units {
   }
 
   private static long whole(String text, TimeUnit unit) {
-    refuseMonths(text);
     return whole(text, time -> Quantities.duration(time, unit));
-  }
-
-  private static void refuseMonths(String text) {
-    if (Quantities.mayBeMonths(text)) {
-      throw new TypeConversionException("'" + text + "' " + MONTHS_OR_MINUTES);
-    }
   }
 
   private static long whole(String text, ToLongFunction<String> parser) {

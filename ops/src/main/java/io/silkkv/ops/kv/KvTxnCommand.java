@@ -3,6 +3,7 @@ package io.silkkv.ops.kv;
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
+import io.silkkv.engine.api.Quantities;
 import io.silkkv.ops.admin.ConnectionOptions;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
@@ -137,8 +138,8 @@ final class KvTxnCommand implements Callable<Integer> {
 
   private static long delta(DataArgument delta) {
     try {
-      return Long.parseLong(delta.typed());
-    } catch (NumberFormatException e) {
+      return Quantities.whole(delta.typed());
+    } catch (IllegalArgumentException e) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
           "the DELTA of incr is '" + delta.typed() + "', but must be a whole number of 64 bits",

@@ -29,7 +29,7 @@ final class TtlText {
     if (Quantities.mayBeMonths(ttl.typed())) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
-          what + " '" + ByteText.printable(ttl.typed()) + "' " + Units.MONTHS_OR_MINUTES);
+          what + " '" + ByteText.printable(ttl.typed()) + "' " + Quantities.MONTHS_OR_MINUTES);
     }
     long millis = millis(ttl.typed());
     if (millis >= millis(least) && millis <= millis(most)) {

@@ -1,5 +1,6 @@
 package io.silkkv.ops.time;
 
+import io.silkkv.engine.api.Quantities;
 import io.silkkv.ops.base.Units;
 import java.time.Clock;
 import java.time.DateTimeException;
@@ -68,7 +69,7 @@ public final class TimeText {
    */
   public static ParsedTime parse(String text, Clock clock) {
     if (text.matches(".*\\d ?M( (?i:ago))?\\s*")) {
-      throw new UnclearTimeException(Units.MONTHS_OR_MINUTES);
+      throw new UnclearTimeException(Quantities.MONTHS_OR_MINUTES);
     }
     // ISO 8601 allows a comma before a fraction.
     String plain = text.strip().toLowerCase(Locale.ROOT).replace(',', '.');

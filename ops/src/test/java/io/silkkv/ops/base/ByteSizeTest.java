@@ -15,6 +15,7 @@ class ByteSizeTest {
     "0, 0",
     "1024, 1024",
     "7b, 7",
+    "1e9, 1000000000",
     "7.5, 8",
     "7.25 B, 7",
     "2g, 2147483648",
@@ -38,7 +39,7 @@ class ByteSizeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "MB", "-1MB", "2XB", "1e9", "200MB/s", "99999999999GB"})
+  @ValueSource(strings = {"", "MB", "-1MB", "2XB", "1e-9", "200MB/s", "99999999999GB"})
   void whatIsNoSizeIsRefusedWithAnExample(String text) {
     assertThatThrownBy(() -> ByteSize.parse("--x", text))
         .isInstanceOf(OpsException.class)

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,6 +41,9 @@ public record ClusterSettings(Map<String, String> texts) {
   /** Each engine is opened with it, so the cluster only stores what all its nodes must have. */
   private static final Setting<Boolean> VERSIONS = Setting.ENGINE_KEY_VERSIONS;
 
+  /** A number with an exponent or only zeros behind its point, which release 0.6.0 may not read. */
+  private static final Pattern FLOATING = Pattern.compile("[+\\d.\\s]+([eE][+-]?\\d.*|\\.0+\\s*)");
+
   private static final List<Setting<?>> SHARED =
       List.of(
           Setting.CLUSTER_KEEP_TOGETHER,
@@ -64,9 +68,22 @@ public record ClusterSettings(Map<String, String> texts) {
   /** Those that a node's configuration gives, and always whether its engines keep versions. */
   public static ClusterSettings givenIn(NodeConfig config) {
     Map<String, String> texts = new HashMap<>();
-    SHARED.forEach(each -> config.given(each).ifPresent(text -> texts.put(each.key(), text)));
+    for (Setting<?> each : SHARED) {
+      config.given(each).ifPresent(text -> texts.put(each.key(), storable(each, text)));
+    }
     texts.put(VERSIONS.key(), config.engineOptions().get(EngineOption.KEY_VERSIONS).toString());
     return new ClusterSettings(texts);
+  }
+
+  /**
+   * Checks a user's text, and gives one that older nodes read too: they would take the default
+   * instead of a value that they cannot read.
+   */
+  private static <T> String storable(Setting<T> setting, String text) {
+    T value = setting.type().parse(text);
+    return value instanceof Number && FLOATING.matcher(text).matches()
+        ? setting.type().write(value)
+        : text;
   }
 
   /** What the first map stores, if the node that gives these settings writes it. */
@@ -98,7 +115,9 @@ public record ClusterSettings(Map<String, String> texts) {
   /** A text that this release cannot read, because a newer one wrote it, counts as not given. */
   private <T> Optional<T> given(Setting<T> setting) {
     try {
-      return Optional.ofNullable(texts.get(setting.key())).map(setting.type()::parse);
+      return texts.containsKey(setting.key())
+          ? Optional.of(setting.type().parse(text(setting)))
+          : Optional.empty();
     } catch (IllegalArgumentException unknown) {
       return Optional.empty();
     }
@@ -112,8 +131,10 @@ public record ClusterSettings(Map<String, String> texts) {
     return all;
   }
 
+  /** Releases up to 0.6.0 took a duration such as {@code 6M} for minutes, and stored it so. */
   private String text(Setting<?> setting) {
-    return texts.getOrDefault(setting.key(), setting.defaultText());
+    String text = texts.getOrDefault(setting.key(), setting.defaultText());
+    return setting.type().unit().equals("ms") ? text.replace('M', 'm') : text;
   }
 
   private Set<String> listed(String key) {
@@ -225,9 +246,9 @@ public record ClusterSettings(Map<String, String> texts) {
     ClusterSettings next = this;
     Set<String> keys = listed(COMMANDED);
     for (Map.Entry<String, String> value : values.entrySet()) {
-      check(value.getKey(), value.getValue());
+      String text = checked(value.getKey(), value.getValue());
       keys.add(value.getKey());
-      next = next.with(value.getKey(), value.getValue()).with(COMMANDED, String.join(",", keys));
+      next = next.with(value.getKey(), text).with(COMMANDED, String.join(",", keys));
     }
     if (values.containsKey(VERSIONS.key())
         && next.get(VERSIONS)
@@ -238,7 +259,7 @@ public record ClusterSettings(Map<String, String> texts) {
     return next;
   }
 
-  private static void check(String key, String text) {
+  private static String checked(String key, String text) {
     List<Setting<?>> stored = Stream.concat(SHARED.stream(), Stream.of(VERSIONS)).toList();
     Setting<?> setting =
         stored.stream()
@@ -248,7 +269,7 @@ public record ClusterSettings(Map<String, String> texts) {
                 new IllegalArgumentException(
                     "the cluster stores no setting '" + key + "', only " + stored));
     try {
-      var _ = setting.type().parse(text);
+      return storable(setting, text);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(key + "=" + text + ": " + e.getMessage(), e);
     }

@@ -158,4 +158,29 @@ class ClusterSettingsTest {
     assertThat(stored.get(Setting.PLACEMENT_SPLIT_BYTES)).isEqualTo(512L << 20);
     assertThat(hear(stored, "", "", "").settings()).isEqualTo(stored);
   }
+
+  @Test
+  void aDurationThatMayBeMonthsIsRefusedUnlessItIsStoredAlready() {
+    String key = Setting.PLACEMENT_MERGE_AFTER_MILLIS.key();
+    assertThatThrownBy(() -> NOTHING.commanded(Map.of(key, "6M")))
+        .hasMessageContaining("months or minutes");
+    assertThatThrownBy(() -> Configs.with(key + "=6M")).hasMessageContaining("months or minutes");
+
+    ClusterSettings stored = of(key + "=6M");
+    assertThat(stored.get(Setting.PLACEMENT_MERGE_AFTER_MILLIS)).isEqualTo(360_000);
+    assertThat(stored.inForce()).containsEntry(key, "6m");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cluster.replicas, 5.0, 5",
+    "placement.split-bytes, 1.073741824e+09, 1073741824",
+    "placement.rest-millis, 1e2s, 100000",
+    "placement.split-bytes, 1.5GiB, 1.5GiB"
+  })
+  void aNumberIsStoredAsOlderNodesReadIt(String key, String given, String stored) {
+    assertThat(NOTHING.commanded(Map.of(key, given)).texts()).containsEntry(key, stored);
+    assertThat(ClusterSettings.givenIn(Configs.with(key + "=" + given)).texts())
+        .containsEntry(key, stored);
+  }
 }

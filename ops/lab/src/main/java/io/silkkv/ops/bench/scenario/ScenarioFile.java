@@ -194,7 +194,16 @@ public final class ScenarioFile {
   }
 
   public int count(String key, int least, int most) {
-    return within(key, parse(key, text(key), Integer::valueOf), least, most);
+    return within(key, parse(key, text(key), ScenarioFile::count), least, most);
+  }
+
+  /** A {@linkplain Quantities#whole whole number}; else a {@link NumberFormatException}. */
+  public static int count(String text) {
+    try {
+      return Math.toIntExact(Quantities.whole(text));
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw new NumberFormatException(text);
+    }
   }
 
   /** A size or a rate of bytes. */

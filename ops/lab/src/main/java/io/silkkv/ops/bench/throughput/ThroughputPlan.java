@@ -54,7 +54,8 @@ public record ThroughputPlan(
             "inflight",
             1,
             calls ->
-                ScenarioFile.within("inflight", Integer.valueOf(calls), 1, Drive.OPEN_IN_FLIGHT));
+                ScenarioFile.within(
+                    "inflight", ScenarioFile.count(calls), 1, Drive.OPEN_IN_FLIGHT));
     List<Duration> roundTrips =
         file.list(
             "rtt",

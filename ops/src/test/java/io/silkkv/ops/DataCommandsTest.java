@@ -468,11 +468,50 @@ class DataCommandsTest {
   void aFixedFileGoesOnWhereItStopped() throws IOException {
     Path file = Files.writeString(dir.resolve("a.csv"), "key,value\na,1\nb\nc,3\n");
     assertThat(run("load", file).exitCode()).isEqualTo(ExitCode.BAD_INPUT);
-    run("kv put", "a", "newer");
+    String first = run("kv get --json", "a").out();
     Files.writeString(file, "key,value\r\na,1\r\nb,2\r\nc,3\r\n");
     assertThat(run("load", file).out()).startsWith("loaded 3 records");
-    assertThat(stored()).isEqualTo("a\tnewer\nb\t2\nc\t3\n");
+    assertThat(stored()).isEqualTo("a\t1\nb\t2\nc\t3\n");
+    assertThat(run("kv get --json", "a").out()).contains("version").isEqualTo(first);
     assertThat(LoadState.fileFor(file)).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"kv del --yes --prefix k", "kv del k2", "kv put k2 x", "kv put k2 2 --ttl 1h"})
+  void aLoadThatGoesOnStoresAgainWhatTheClusterNoLongerHas(String change) throws IOException {
+    String head = "k1\told\nk2\t2\nk1\t1\n";
+    Path file = Files.writeString(dir.resolve("a.tsv"), head + "k3 3\n");
+    assertThat(run("load", file).exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(run(change).exitCode()).isZero();
+    Files.writeString(file, head + "k3\t3\n");
+
+    assertThat(run("load", file).err()).contains("going on after line 3");
+
+    assertThat(stored()).isEqualTo("k1\t1\nk2\t2\nk3\t3\n");
+    assertThat(run("kv scan --json").out()).doesNotContain("expires_at");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"load", "load --ingest", "load --on-error skip"})
+  void nothingOfAFileThatIsCutShortIsStored(String command) throws IOException {
+    input = "key,value\n" + "account/1,125000\n".repeat(300) + "account/2,125";
+    for (Object file : List.of("-", Files.writeString(dir.resolve("a.csv"), input))) {
+      Result result = run(command, file);
+      assertThat(result.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+      assertThat(result.err()).contains("line 302: it has no line end");
+    }
+    assertThat(stored()).isEmpty();
+    assertThat(run(command + " --verbatim -").exitCode()).isZero();
+    assertThat(stored()).isEqualTo("account/1\t125000\naccount/2\t125\n");
+  }
+
+  @Test
+  void flagsTakeWholeNumbersAsProgramsWriteThem() {
+    input = "a\t1\nb\t2\n";
+    assertThat(run("load --in-flight 1e2 -").exitCode()).isZero();
+    assertThat(run("kv scan --limit 1.0").out()).isEqualTo("a\t1\n");
+    assertThat(run("kv scan --limit 1.5").err()).contains("'1.5' has a fraction");
   }
 
   @Test

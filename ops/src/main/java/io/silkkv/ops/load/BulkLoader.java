@@ -52,7 +52,7 @@ public final class BulkLoader {
   private @Nullable OpsException failure;
 
   @GuardedBy("lock")
-  private Totals totals;
+  private Totals totals = Totals.NONE;
 
   /**
    * @param inFlight most puts in flight
@@ -70,6 +70,10 @@ public final class BulkLoader {
   public record Totals(long lines, long loaded, long skipped, long fingerprint) {
     /** The beginning of a file. */
     public static final Totals NONE = new Totals(0, 0, 0, 0);
+
+    long records() {
+      return loaded + skipped;
+    }
 
     private Totals after(Pending record) {
       int stored = record.outcome == Outcome.LOADED ? 1 : 0;
@@ -98,7 +102,6 @@ public final class BulkLoader {
   }
 
   /**
-   * @param reader stands where {@code start} ends
    * @param onSkipped notified about each line that is passed over; called with the loader's lock
    *     held
    */
@@ -106,12 +109,10 @@ public final class BulkLoader {
       LoadReader reader,
       RecordSink sink,
       Options options,
-      Totals start,
       Consumer<LoadLine.Unreadable> onSkipped) {
     this.reader = reader;
     this.sink = sink;
     this.options = options;
-    this.totals = start;
     this.onSkipped = onSkipped;
   }
 
@@ -126,7 +127,7 @@ public final class BulkLoader {
   }
 
   /**
-   * Loads the rest of the file.
+   * Loads the file.
    *
    * @throws OpsException for an unreadable line that is not to be skipped, and when the cluster
    *     gives up; nothing is in flight any more then
@@ -142,7 +143,7 @@ public final class BulkLoader {
   }
 
   private void send() throws IOException, InterruptedException {
-    long fingerprint = acknowledged().fingerprint();
+    long fingerprint = Totals.NONE.fingerprint();
     for (@Nullable LoadLine line = reader.next(); line != null; line = reader.next()) {
       fingerprint = line.fingerprint(fingerprint);
       if (line instanceof LoadLine.Entry entry) {

@@ -3,7 +3,9 @@ package io.silkkv.ops.load;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.silkkv.ops.base.ByteText;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -41,6 +43,8 @@ final class CsvRecords implements RecordSource {
   private final Dialect dialect;
   private final Consumer<String> notes;
   private final MeteredStream meter;
+  private final Tail tail;
+  private final Truncation truncation;
   private final CSVParser parser;
   private final Iterator<CSVRecord> rows;
   private final long linesBefore;
@@ -64,9 +68,11 @@ final class CsvRecords implements RecordSource {
     linesBefore = dialect.skipLines() + (hinted ? 1L : 0L);
     crlfIsLineEnd = !dialect.meaning().keepCr() && !BARE_LF.matcher(text.head()).find();
     meter = new MeteredStream((hinted ? text.skipLines(1) : text).bytes());
+    tail = new Tail(meter);
+    truncation = new Truncation(dialect, /* likeScan= */ false);
     parser =
         CSVParser.parse(
-            meter,
+            tail,
             ISO_8859_1,
             CSVFormat.RFC4180
                 .builder()
@@ -93,6 +99,10 @@ final class CsvRecords implements RecordSource {
           continue;
         }
       }
+      truncation.check(
+          row.stream().mapToInt(cell -> cell.length() + 1).sum() - 1,
+          row.getLast().length(),
+          tail.endedWithinLine());
       layout.check(row);
       KeyValue record =
           new KeyValue(
@@ -135,7 +145,8 @@ final class CsvRecords implements RecordSource {
         throw new IOException(
             "line "
                 + line
-                + " has a quoted field that does not end with its quote; write a quote in it as \"\"",
+                + " has a quoted field that does not end with its quote; write a quote in it as \"\""
+                + (tail.ended ? ", or copy the file again if it is cut short" : ""),
             e);
       }
       throw Objects.requireNonNull(e.getCause());
@@ -156,5 +167,27 @@ final class CsvRecords implements RecordSource {
       return cell.replace("\r\n", "\n").getBytes(ISO_8859_1);
     }
     return cell.getBytes(ISO_8859_1);
+  }
+
+  /** Sees how the input ends. The parser asks beyond the end only for the last row. */
+  private static final class Tail extends FilterInputStream {
+    private byte last;
+    private boolean ended;
+
+    Tail(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int read(byte[] into, int from, int length) throws IOException {
+      int read = in.read(into, from, length);
+      ended |= read < 0;
+      last = read > 0 ? into[from + read - 1] : last;
+      return read;
+    }
+
+    boolean endedWithinLine() {
+      return ended && last != '\n' && last != '\r';
+    }
   }
 }

@@ -1,9 +1,11 @@
 package io.silkkv.ops.load;
 
+import io.silkkv.engine.api.Quantities;
 import io.silkkv.router.Limits;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Set;
 
 /** When the key of a record expires. */
@@ -48,10 +50,16 @@ public sealed interface Expiry {
    */
   static Expiry parse(String field, String text) {
     if (field.equals("ttl_millis")) {
-      long millis = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
-      if (Limits.checkTtl(field, millis) != null) {
+      String rule = "\"ttl_millis\" is not a whole number from 1 ms to 100 years";
+      long millis;
+      try {
+        millis = Quantities.whole(text);
+      } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(
-            "\"ttl_millis\" is not a whole number from 1 ms to 100 years; leave it out for no TTL");
+            rule + ": " + HeaderHeuristics.show(List.of(String.valueOf(e.getMessage()))), e);
+      }
+      if (Limits.checkTtl(field, millis) != null) {
+        throw new IllegalArgumentException(rule + "; leave it out for no TTL");
       }
       return new After(Duration.ofMillis(millis));
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -114,6 +115,14 @@ final class HeaderHeuristics {
 
   static boolean beginsWithUsualHeader(PlainText text) {
     return text.head().lines().limit(1).anyMatch(USUAL_HEADER.asMatchPredicate());
+  }
+
+  /** Whether the first row names a key, a value and an expiry, as only a table's header does. */
+  static boolean beginsWithTtlHeader(PlainText text) {
+    String first = text.head().lines().filter(line -> !line.isBlank()).findFirst().orElse("");
+    List<String> names = List.of(first.toLowerCase(Locale.ROOT).replace("\"", "").split("\t", -1));
+    return names.containsAll(List.of("key", "value"))
+        && names.stream().anyMatch(Expiry.FIELDS::contains);
   }
 
   /** Whether sorted TSV that begins with these fields would be refused. */

@@ -45,8 +45,26 @@ final class JsonRecord {
     this.chosen = chosen;
   }
 
+  /** Reads JSON lines. An object shows its own end, so a whole one needs no line end. */
+  static LineRecords.Parser lines(Dialect dialect) {
+    Truncation truncation = new Truncation(dialect, /* likeScan= */ false);
+    return (line, ended) -> {
+      truncation.check(line.length, 0, !ended && breaksOff(line));
+      return new JsonRecord(dialect.columns()).readLine(line);
+    };
+  }
+
+  private static boolean breaksOff(byte[] line) {
+    try (JsonReader json = new JsonReader(new StringReader(ByteText.decode(line)))) {
+      json.skipValue();
+      return false;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
   /** What a line of exactly one object says. */
-  KeyValue readLine(byte[] line) throws UnreadableLineException {
+  private KeyValue readLine(byte[] line) throws UnreadableLineException {
     String text = ByteText.decode(line).strip();
     if (!text.startsWith("{") && !text.startsWith("[")) {
       throw new UnreadableLineException("not one JSON object (--skip-lines passes over a title)");
@@ -140,7 +158,8 @@ final class JsonRecord {
     try {
       if (Expiry.FIELDS.contains(name)) {
         if (type != JsonToken.NULL) {
-          readExpiry(name, text);
+          // In a number of JSON, a point never separates thousands.
+          readExpiry(name, type == JsonToken.NUMBER ? text.replaceFirst("\\.0+$", "") : text);
         }
         return;
       }

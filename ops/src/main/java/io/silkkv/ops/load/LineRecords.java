@@ -72,10 +72,11 @@ final class LineRecords implements RecordSource {
         throw new UnreadableLineException(TOO_LONG);
       }
       byte[] bytes = withoutCr(line.toByteArray());
+      boolean hadCr = bytes.length < line.size();
       if (stripMarks) {
         bytes = PlainText.withoutMark(bytes);
       }
-      KeyValue record = isBlank(bytes) ? null : parser.parse(bytes, ended);
+      KeyValue record = isBlank(bytes) ? null : parser.parse(bytes, ended || hadCr);
       if (record != null) {
         return record;
       }

@@ -125,42 +125,41 @@ public final class LoadCommand implements Callable<Integer> {
 
   private int loadFile() throws IOException, InterruptedException {
     fileOptions.verify(file);
-    LoadState fresh;
+    LoadState start = start(new LoadState(clusterId(), BulkLoader.Totals.NONE));
     try (LoadReader reader = fileOptions.open(file, console)) {
-      fresh = new LoadState(clusterId(), BulkLoader.Totals.NONE);
-      LoadState earlier = restart ? null : LoadState.read(file, fresh.clusterId()).orElse(null);
-      if (earlier == null || earlier.equals(fresh)) {
-        if (earlier != null) {
-          console.report(
-              "an older version wrote " + LoadState.fileFor(file) + "; loading from line 1");
-        }
-        deleteState();
-        return load(reader, fresh, true);
-      }
-      if (earlier.skipDone(reader)) {
-        console
-            .err()
-            .print(
-                String.format(
-                    Locale.ROOT,
-                    "going on after line %,d (%s says so; --restart begins again)%n",
-                    earlier.done().lines(),
-                    LoadState.fileFor(file)));
-        return load(reader, earlier, true);
-      }
-    }
-    console.report(
-        "warning: the loaded part of "
-            + file
-            + " has changed, so it is loaded again from line 1;"
-            + " keys that it no longer holds stay in the cluster");
-    deleteState();
-    try (LoadReader reader = fileOptions.open(file, console)) {
-      return load(reader, fresh, true);
+      return load(reader, start, true);
     }
   }
 
-  /** Loads the rest of a reader that stands where {@code start} ends. */
+  /** What an earlier load has left, if that fits the file; else the fresh state. */
+  private LoadState start(LoadState fresh) throws IOException {
+    LoadState earlier = restart ? null : LoadState.read(file, fresh.clusterId()).orElse(null);
+    if (fresh.equals(earlier)) {
+      console.report("an older version wrote " + LoadState.fileFor(file) + "; loading from line 1");
+    } else if (earlier != null) {
+      try (LoadReader reader = fileOptions.openQuietly(file)) {
+        if (earlier.fits(reader)) {
+          console.report(
+              String.format(
+                  Locale.ROOT,
+                  "going on after line %,d, as %s says; earlier records are stored again unless the"
+                      + " cluster shows that it has them",
+                  earlier.done().lines(),
+                  LoadState.fileFor(file)));
+          return earlier;
+        }
+      }
+      console.report(
+          "warning: the loaded part of "
+              + file
+              + " has changed, so it is loaded again from line 1;"
+              + " keys that it no longer holds stay in the cluster");
+    }
+    deleteState();
+    return fresh;
+  }
+
+  /** Loads all records of a reader, of which an earlier load has done those of {@code start}. */
   private int load(LoadReader reader, LoadState start, boolean isFile)
       throws IOException, InterruptedException {
     long began = console.nanoClock().getAsLong();
@@ -169,9 +168,8 @@ public final class LoadCommand implements Callable<Integer> {
       BulkLoader loader =
           new BulkLoader(
               reader,
-              sink(client.async()),
+              new ResumedSink(sink(client.async()), client.async()::get, start.done().loaded()),
               new BulkLoader.Options(inFlight, IN_FLIGHT_BYTES, fileOptions.skipUnreadable()),
-              start.done(),
               this::reportSkipped);
       LoadMonitor watch =
           new LoadMonitor(
@@ -187,7 +185,7 @@ public final class LoadCommand implements Callable<Integer> {
     if (isFile) {
       deleteState();
     }
-    return report(totals, start.done(), reader, began);
+    return report(totals, reader, began);
   }
 
   private int ingest(boolean isFile) throws IOException, InterruptedException {
@@ -198,7 +196,7 @@ public final class LoadCommand implements Callable<Integer> {
       if (isFile) {
         deleteState();
       }
-      return report(totals, BulkLoader.Totals.NONE, reader, began);
+      return report(totals, reader, began);
     }
   }
 
@@ -285,8 +283,7 @@ public final class LoadCommand implements Callable<Integer> {
     reportSkipped(bad);
   }
 
-  private int report(
-      BulkLoader.Totals totals, BulkLoader.Totals before, LoadReader reader, long began) {
+  private int report(BulkLoader.Totals totals, LoadReader reader, long began) {
     double seconds = Math.max(1e-3, (console.nanoClock().getAsLong() - began) / 1e9);
     console
         .out()
@@ -298,7 +295,7 @@ public final class LoadCommand implements Callable<Integer> {
                 Plural.grouped(totals.lines(), "line"),
                 ByteSize.rounded(reader.bytesRead()),
                 seconds,
-                (totals.loaded() - before.loaded()) / seconds,
+                totals.loaded() / seconds,
                 totals.skipped()));
     if (expired > 0) {
       console.report(

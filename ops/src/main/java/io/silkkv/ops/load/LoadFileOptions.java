@@ -93,7 +93,7 @@ final class LoadFileOptions {
       names = "--verbatim",
       description =
           "Store as data what looks like formatting or damage: quotes and further TABs in TSV,"
-              + " spaces around CSV fields, bytes that are not UTF-8, a dump that seems cut short.")
+              + " spaces around CSV fields, bytes that are not UTF-8, a file that seems cut short.")
   private boolean verbatim;
 
   @Option(
@@ -120,6 +120,12 @@ final class LoadFileOptions {
   LoadReader open(Path file, Console console) throws IOException {
     Dialect dialect = dialect(file);
     return new LoadReader(UserFiles.open(file, console), dialect, notes(console));
+  }
+
+  /** As {@link #open}, for a look at a file that is then read again. */
+  LoadReader openQuietly(Path file) throws IOException {
+    Dialect dialect = dialect(file);
+    return new LoadReader(Files.newInputStream(file), dialect, note -> {});
   }
 
   /**

@@ -20,7 +20,7 @@ final class LoadMonitor implements AutoCloseable {
   private final Console console;
   private final LoadReader reader;
   private final BulkLoader loader;
-  private final LoadState start;
+  private final String clusterId;
   private final @Nullable Path file;
   private final ScheduledExecutorService timer;
 
@@ -34,6 +34,7 @@ final class LoadMonitor implements AutoCloseable {
   private boolean warned;
 
   /**
+   * @param start stays stored until the load has come further
    * @param file where the state belongs to; null when there is none
    * @param size bytes of the file, 0 when unknown
    */
@@ -47,7 +48,7 @@ final class LoadMonitor implements AutoCloseable {
     this.console = console;
     this.reader = reader;
     this.loader = loader;
-    this.start = start;
+    this.clusterId = start.clusterId();
     this.file = file;
     this.saved = start.done();
     this.progress = new ProgressText(size, reader.bytesRead(), console.nanoClock().getAsLong());
@@ -72,11 +73,7 @@ final class LoadMonitor implements AutoCloseable {
 
   private synchronized void draw() {
     BulkLoader.Totals now = loader.acknowledged();
-    String line =
-        progress.line(
-            console.nanoClock().getAsLong(),
-            reader.bytesRead(),
-            now.loaded() - start.done().loaded());
+    String line = progress.line(console.nanoClock().getAsLong(), reader.bytesRead(), now.loaded());
     if (console.interactive() || now.loaded() > 0) {
       show(console, line);
     }
@@ -95,12 +92,12 @@ final class LoadMonitor implements AutoCloseable {
   /** Stores how far the load came. A load works without that, so a failure is only reported. */
   private synchronized void save() {
     BulkLoader.Totals now = loader.acknowledged();
-    if (file == null || now.equals(saved)) {
+    if (file == null || now.records() <= saved.records()) {
       return;
     }
     saved = now;
     try {
-      new LoadState(start.clusterId(), now).write(file);
+      new LoadState(clusterId, now).write(file);
     } catch (IOException e) {
       if (!warned) {
         warned = true;

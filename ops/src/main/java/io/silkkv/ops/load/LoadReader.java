@@ -55,7 +55,9 @@ public final class LoadReader implements Closeable {
     return switch (format) {
       case AUTO -> source(detectedFormat());
       case TSV ->
-          new LineRecords(text, dialect, text.marked(), new TsvLines(dialect, checkTable()));
+          dialect.header() != Dialect.Header.ABSENT && HeaderHeuristics.beginsWithTtlHeader(text)
+              ? source(LoadFormat.CSV)
+              : new LineRecords(text, dialect, text.marked(), new TsvLines(dialect, checkTable()));
       case CSV -> {
         checkTable();
         yield new CsvRecords(text, dialect, this::note);
@@ -63,11 +65,7 @@ public final class LoadReader implements Closeable {
       case JSONL ->
           JsonDocument.beginsWith(text.head())
               ? new JsonDocument(text.bytes(), dialect)
-              : new LineRecords(
-                  text,
-                  dialect,
-                  /* stripMarks= */ true,
-                  (line, ended) -> new JsonRecord(dialect.columns()).readLine(line));
+              : new LineRecords(text, dialect, /* stripMarks= */ true, JsonRecord.lines(dialect));
     };
   }
 

@@ -23,7 +23,8 @@ import java.util.Properties;
  * </pre>
  *
  * The fingerprint covers records as they were read, not bytes. So it notices other options as well
- * as any edit of the loaded part, and ignores what does not change a record.
+ * as any edit of the loaded part, and ignores what does not change a record. The state says nothing
+ * about what the cluster holds now; see {@link ResumedSink}.
  *
  * @param clusterId cluster that was loaded
  * @param done records that are acknowledged or were passed over
@@ -80,10 +81,10 @@ public record LoadState(String clusterId, BulkLoader.Totals done) {
         HexFormat.fromHexDigitsToLong(text(stored, "fingerprint")));
   }
 
-  /** Reads past the records that are done; false when the file no longer begins with them. */
-  public boolean skipDone(LoadReader reader) throws IOException {
+  /** Whether a file still begins with the records that are done. Reads those. */
+  public boolean fits(LoadReader reader) throws IOException {
     long fingerprint = BulkLoader.Totals.NONE.fingerprint();
-    for (long left = done.loaded() + done.skipped(); left > 0; left--) {
+    for (long left = done.records(); left > 0; left--) {
       LoadLine line = reader.next();
       if (line == null) {
         return false;

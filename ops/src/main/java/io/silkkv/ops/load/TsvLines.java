@@ -9,20 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The lines of one file of {@link TsvText}, and what is ambiguous about them. Not thread-safe. */
 final class TsvLines implements LineRecords.Parser {
-  /** A longer file was not typed, and a program ends its last line. */
-  private static final int TYPED_BYTES_MAX = 4_000;
-
   private final Dialect dialect;
   private final ScanHeuristics likeness;
+  private final Truncation truncation;
   private boolean atHeader;
   private boolean atTop = true;
   private byte @Nullable [] header;
-  private long bytes;
-  private int shortestValue;
 
   TsvLines(Dialect dialect, ScanHeuristics likeness) {
     this.dialect = dialect;
     this.likeness = likeness;
+    this.truncation = new Truncation(dialect, likeness.plain() && likeness.sorted());
     this.atHeader = dialect.header() == Dialect.Header.PRESENT;
   }
 
@@ -41,13 +38,13 @@ final class TsvLines implements LineRecords.Parser {
       throw new UnreadableLineException(
           "no TAB between key and value (--skip-lines passes over a title; for CSV, use --format csv)");
     }
+    truncation.check(saved.length, tab < 0 ? 0 : line.length - tab - 1, !ended);
     boolean first = atTop;
     atTop = false;
     if (first && mayHaveHeader()) {
       HeaderHeuristics.checkHeader(List.of(new String(line, UTF_8).split("\t", 3)), likeness);
     }
     if (!verbatim && tab > 0) {
-      checkComplete(line.length, line.length - tab - 1, first, ended);
       checkFields(line, tab);
     }
     KeyValue record = TsvText.parse(line, dialect.fields() == Dialect.Fields.USUAL);
@@ -71,21 +68,6 @@ final class TsvLines implements LineRecords.Parser {
       length--;
     }
     return length == line.length ? line : Arrays.copyOf(line, length);
-  }
-
-  /** Editors leave the last line open too, so in a small file only a short value is suspect. */
-  private void checkComplete(int lineBytes, int valueBytes, boolean first, boolean ended)
-      throws AmbiguousInputException {
-    bytes += lineBytes + 1;
-    if (!ended
-        && likeness.plain()
-        && likeness.sorted()
-        && (bytes > TYPED_BYTES_MAX || valueBytes < shortestValue)) {
-      throw new AmbiguousInputException(
-          "it has no line end, as in a dump that is cut short; copy the file again, or if it is"
-              + " whole, end the line or give --verbatim");
-    }
-    shortestValue = first ? valueBytes : Math.min(shortestValue, valueBytes);
   }
 
   private void checkFields(byte[] line, int tab) throws AmbiguousInputException {

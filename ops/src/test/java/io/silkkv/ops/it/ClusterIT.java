@@ -93,13 +93,7 @@ class ClusterIT {
 
   private void load(Path path, RecordSink sink) throws Exception {
     try (LoadReader reader = new LoadReader(Files.newInputStream(path), LoadFormat.TSV)) {
-      new BulkLoader(
-              reader,
-              sink,
-              new BulkLoader.Options(64, 4 << 20, false),
-              BulkLoader.Totals.NONE,
-              bad -> {})
-          .run();
+      new BulkLoader(reader, sink, new BulkLoader.Options(64, 4 << 20, false), bad -> {}).run();
     }
   }
 

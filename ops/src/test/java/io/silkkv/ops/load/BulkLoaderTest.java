@@ -45,7 +45,6 @@ class BulkLoaderTest {
         new LoadReader(new ByteArrayInputStream(bytes), LoadFormat.TSV),
         sink,
         options,
-        BulkLoader.Totals.NONE,
         bad -> skippedLines.add(bad.number()));
   }
 

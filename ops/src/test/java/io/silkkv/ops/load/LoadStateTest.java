@@ -1,9 +1,11 @@
 package io.silkkv.ops.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.client.KvEntry;
 import io.silkkv.ops.base.OpsException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -11,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,7 +66,7 @@ class LoadStateTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "a\t2\n", "a1\t\n", "a 1\n", "b\t2\na\t1\n"})
   void anotherContentIsNoticed(String text) throws IOException {
-    assertThat(state().skipDone(reader(text))).isFalse();
+    assertThat(state().fits(reader(text))).isFalse();
   }
 
   @Test
@@ -74,23 +78,40 @@ class LoadStateTest {
   }
 
   @Test
-  void aLoadThatGoesOnReadsOnlyTheRest() throws Exception {
-    LoadReader reader = reader(Files.readString(file));
-    assertThat(state().skipDone(reader)).isTrue();
-    List<String> keys = new ArrayList<>();
+  void aLoadThatGoesOnReadsOnlyWhatItHadStored() throws Exception {
+    assertThat(state().fits(reader(Files.readString(file)))).isTrue();
+    List<String> calls =
+        goOn(1, key -> completedFuture(Optional.of(new KvEntry(key, "1".getBytes(UTF_8), 7))));
+    assertThat(calls).containsExactly("get a", "put b", "put c");
+  }
+
+  @Test
+  void aUserWhoMayOnlyWriteStoresEverythingAgain() throws Exception {
+    assertThat(goOn(2, _ -> CompletableFuture.failedFuture(new IOException("denied"))))
+        .containsExactly("get a", "put a", "put b", "put c");
+  }
+
+  /** The calls of a load whose predecessor had stored so many records. */
+  private List<String> goOn(
+      long stored, Function<byte[], CompletableFuture<Optional<KvEntry>>> cluster)
+      throws Exception {
+    List<String> calls = new ArrayList<>();
     RecordSink sink =
-        (key, value, expiresAt) -> {
-          keys.add(new String(key, UTF_8));
-          return CompletableFuture.completedFuture(null);
-        };
+        new ResumedSink(
+            (key, _, _) -> {
+              calls.add("put " + new String(key, UTF_8));
+              return completedFuture(null);
+            },
+            key -> {
+              calls.add("get " + new String(key, UTF_8));
+              return cluster.apply(key);
+            },
+            stored);
+    var options = new BulkLoader.Options(4, 1 << 20, false);
     BulkLoader.Totals totals =
-        new BulkLoader(
-                reader, sink, new BulkLoader.Options(4, 1 << 20, false), state().done(), bad -> {})
-            .run();
-    assertThat(keys).containsExactly("b", "c");
+        new BulkLoader(reader(Files.readString(file)), sink, options, bad -> {}).run();
     assertThat(totals.loaded()).isEqualTo(3);
-    assertThat(new LoadState("cluster-1", totals).skipDone(reader(Files.readString(file))))
-        .as("after a second stop")
-        .isTrue();
+    assertThat(new LoadState("cluster-1", totals).fits(reader(Files.readString(file)))).isTrue();
+    return calls;
   }
 }

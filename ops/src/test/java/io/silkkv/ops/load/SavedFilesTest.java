@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.io.input.CircularInputStream;
@@ -149,7 +151,9 @@ class SavedFilesTest {
   @Test
   void surrogatePairsSurviveTheEndsOfBuffers() throws IOException {
     String value = "x🌲".repeat(50_000);
-    assertThat(read(new ByteArrayInputStream(("k\t" + value).getBytes(StandardCharsets.UTF_16))))
+    assertThat(
+            read(
+                new ByteArrayInputStream(("k\t" + value + "\n").getBytes(StandardCharsets.UTF_16))))
         .containsExactly("k=" + value);
   }
 
@@ -336,6 +340,62 @@ class SavedFilesTest {
                 .toList());
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "k/%d\t125000\n",
+        "k/%d\t125000\r\n",
+        "k/%d,125000\n",
+        "k/%d;125000\r",
+        "\"k/%d\",\"12\"\"5\n000\"\r\n",
+        "{\"key\":\"k/%d\",\"value\":{\"a\":125000}}\n"
+      })
+  void anUnsortedFileIsRefusedWhereverItsLastRowIsCut(String row) throws IOException {
+    String head =
+        IntStream.range(0, 700)
+            .mapToObj(i -> row.formatted(i * 7 % 700))
+            .collect(Collectors.joining());
+    String last = row.formatted(700);
+    int whole = last.stripTrailing().length() + (row.startsWith("{") ? 0 : 1);
+    for (int length = 1; length <= last.length(); length++) {
+      byte[] bytes = (head + last.substring(0, length)).getBytes(UTF_8);
+      for (InputStream in :
+          List.of(pipe(bytes), new ByteArrayInputStream(gzipInTwoMembers(bytes)))) {
+        if (length < whole) {
+          assertThatThrownBy(() -> read(in)).hasMessageContaining("cut short");
+        } else {
+          assertThat(read(in)).hasSize(701).allMatch(record -> record.startsWith("k/"));
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {",", "\t"})
+  void aShortFileIsRefusedIfItsOpenValueIsTheShortestOfMany(String delimiter) throws IOException {
+    String head = "k/2,125000\nk/1,125000\n".repeat(5).replace(",", delimiter) + "k/3" + delimiter;
+    assertThatThrownBy(() -> read(head + "125")).hasMessageContaining("line 11: it has no line");
+    assertThat(read(head + "125000")).hasSize(11);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{\"key\":\"a\",\"value\":1,\"ttl_millis\":%s}\n",
+        "[{\"key\":\"a\",\"value\":1,\"ttl_millis\":\"%s\"}]",
+        "key,value,ttl_millis\na,1,%s\n",
+        "key\tvalue\tttl_millis\na\t1\t%s\n"
+      })
+  void aTtlIsAWholeNumberAsProgramsWriteIt(String file) throws IOException {
+    for (String ttl : List.of("86400000", "86400000.0", "8.64e7", "8.64E+07")) {
+      var in = new ByteArrayInputStream(file.formatted(ttl).getBytes(UTF_8));
+      try (var reader = new LoadReader(in, Dialect.of(LoadFormat.AUTO, false), notes::add)) {
+        assertThat(((LoadLine.Entry) reader.next()).expiry())
+            .isEqualTo(new Expiry.After(Duration.ofDays(1)));
+      }
+    }
+  }
+
   @Test
   void aLargeDumpIsRefusedWhereverItsLastValueIsCut() {
     String dump = "a\t\nb\t" + "x".repeat(5_000) + "\nc\t";
@@ -351,6 +411,9 @@ class SavedFilesTest {
         "'key,value\na,1\nkey,value'|3!a header below",
         "'b\t1\na\t2\nkey\tvalue\n'|3!a header below",
         "'key,value,ttl_millis\na,1,-1'|2!\"ttl_millis\" is not",
+        "'key,value,ttl_millis\na,1,1.5'|2!\"ttl_millis\" is not",
+        "'key;value;ttl_millis\na;1;60.000'|2!\"ttl_millis\" is not",
+        "{\"key\":1,\"value\":1,\"ttl_millis\":1e999}|1!\"ttl_millis\" is not",
         "{\"key\":1,\"value\":1,\"ttl_millis\":0}|1!\"ttl_millis\" is not",
         "{\"key\":1,\"value\":1,\"ttl_millis\":1,\"expires_at\":2}|1!the TTL is given twice"
       })

@@ -36,6 +36,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,8 +83,20 @@ final class ModelCluster implements FollowedCluster {
 
   /**
    * @param progress grows with each write, and with each loss
+   * @param sequences of the shards
    */
-  record Cut(ModelCluster cluster, Instant moment, long progress, SortedMap<String, Value> state) {}
+  record Cut(
+      ModelCluster cluster,
+      Instant moment,
+      long progress,
+      List<Integer> sequences,
+      SortedMap<String, Value> state) {
+    /** Whether a shard has not come as far as at another cut. */
+    boolean isBehind(Cut other) {
+      return IntStream.range(0, sequences.size())
+          .anyMatch(shard -> sequences.get(shard) < other.sequences.get(shard));
+    }
+  }
 
   private record Written(WatchChange change, Instant made) {}
 
@@ -157,7 +170,8 @@ final class ModelCluster implements FollowedCluster {
   }
 
   private ByteString recordCut() {
-    cuts.add(new Cut(this, scheduler.now(), progress, state()));
+    List<Integer> sequences = logs.stream().map(List::size).toList();
+    cuts.add(new Cut(this, scheduler.now(), progress, sequences, state()));
     return bytes(Integer.toString(cuts.size() - 1));
   }
 
@@ -221,7 +235,7 @@ final class ModelCluster implements FollowedCluster {
       Instant taken = clock().latest();
       ByteString number = recordCut();
       Cut cut = cuts.getLast();
-      List<Integer> sequences = logs.stream().map(List::size).toList();
+      List<Integer> sequences = cut.sequences();
       List<Backup.Shard> shards = new ArrayList<>();
       for (int shard = 0; shard < 2; shard++) {
         catalog.runtime().pause(Duration.ofSeconds(random.nextInt(45)));

@@ -1,6 +1,7 @@
 package io.silkkv.ops.backup.sim;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.backup.catalog.PointName;
 import io.silkkv.ops.backup.catalog.Retention;
@@ -53,8 +54,28 @@ final class Promises {
   private final Retention keep;
   private final Path scratch;
 
-  /** The cut of each point and backup that was ever stored, by path. */
-  private final Map<String, Cut> stored = new HashMap<>();
+  /** Each point and backup that was ever stored, by path. */
+  private final Map<String, Published> stored = new HashMap<>();
+
+  /**
+   * @param date as it says, by any clock
+   * @param since the true time from which it was in the destination
+   */
+  private record Published(Cut cut, boolean isPoint, Instant date, Instant since) {
+    boolean seemsToTakeBack(Published other) {
+      return cut.isBehind(other.cut)
+          && !other.follows(this)
+          && (date.isAfter(other.date) || cut.moment().isAfter(other.cut.moment()));
+    }
+
+    boolean settles(Published backup, Published other) {
+      return follows(backup) && (isPoint || !cut.isBehind(other.cut));
+    }
+
+    private boolean follows(Published earlier) {
+      return cut.moment().isAfter(earlier.since);
+    }
+  }
 
   Promises(
       Scheduler scheduler,
@@ -91,11 +112,12 @@ final class Promises {
   private void stored(String path) {
     String name = path.substring(path.indexOf('/') + 1);
     if (path.startsWith("points/")) {
-      stored.put(
-          path,
-          cut(observe(it -> it.archive().read(PointName.parse(name).orElseThrow()).getAccess())));
+      PointName point = PointName.parse(name).orElseThrow();
+      Cut cut = cut(observe(it -> it.archive().read(point).getAccess()));
+      stored.put(path, new Published(cut, true, point.taken(), scheduler.now()));
     } else if (path.endsWith(".json")) {
-      stored.put(path, cut(observe(it -> it.read(name.replace(".json", "")).access())));
+      Backup backup = observe(it -> it.read(name.replace(".json", "")));
+      stored.put(path, new Published(cut(backup.access()), false, backup.taken(), scheduler.now()));
     }
   }
 
@@ -105,10 +127,14 @@ final class Promises {
 
   /** The cuts of a cluster's objects in a folder. */
   private Stream<Cut> present(String folder, ModelCluster cluster) {
+    return published(folder, cluster).map(Published::cut);
+  }
+
+  private Stream<Published> published(String folder, ModelCluster cluster) {
     return store.objects.subMap(folder + "/", folder + "/~").keySet().stream()
         .filter(stored::containsKey)
         .map(stored::get)
-        .filter(cut -> cut.cluster() == cluster);
+        .filter(each -> each.cut().cluster() == cluster);
   }
 
   long backups(ModelCluster cluster) {
@@ -120,7 +146,7 @@ final class Promises {
     if (!path.startsWith("points/") || objectsLost) {
       return;
     }
-    Cut point = stored.get(path);
+    Cut point = stored.get(path).cut();
     if (!store.objects.containsKey("backups/" + path.substring(7, path.indexOf('_')) + ".json")) {
       // A follower that has stood still has published it after its base was gone.
       return;
@@ -150,10 +176,10 @@ final class Promises {
   /** Two followers cover the same time twice, and the count keeps it once. */
   @SuppressWarnings("ReferenceEquality")
   private boolean isCoveredByNewerBase(String path) {
-    Cut point = stored.get(path);
+    Cut point = stored.get(path).cut();
     String afterItsBase = path.substring(0, path.indexOf('_')) + "~";
     return store.objects.subMap(afterItsBase, "points/~").keySet().stream()
-        .map(stored::get)
+        .map(each -> stored.get(each).cut())
         .anyMatch(
             other -> other.cluster() == point.cluster() && !other.moment().isAfter(point.moment()));
   }
@@ -236,13 +262,30 @@ final class Promises {
           chosen.source() + " instead of " + newest.moment());
       restore(catalog, chosen.source(), "a");
     } catch (OpsException | InterruptedException e) {
-      // Until the first point after a loss of writes, the user chooses between the two pasts.
-      // A base that was dated ahead, and completed after a later point, looks the same.
       boolean asks =
           (writesLost || wrongClocks > 0)
               && String.valueOf(e.getMessage()).contains("lacks some of its writes");
-      require(objectsLost || asks, "latest cannot be restored", e.getMessage());
+      require(
+          objectsLost || (asks && hasTwoPasts(cluster)),
+          "latest cannot be restored",
+          e.getMessage());
     }
+  }
+
+  /**
+   * Whether only the user can say which state is wanted: a backup lacks writes of a state that did
+   * not know of it, and came after a loss of those writes, or is dated as if it had. The first
+   * point after that backup ends the doubt, and so does a later backup that has the writes.
+   */
+  private boolean hasTwoPasts(ModelCluster cluster) {
+    List<Published> all =
+        Stream.concat(published("points", cluster), published("backups", cluster)).toList();
+    return published("backups", cluster)
+        .anyMatch(backup ->
+            all.stream()
+                .anyMatch(other ->
+                    backup.seemsToTakeBack(other)
+                        && all.stream().noneMatch(later -> later.settles(backup, other))));
   }
 
   /** Once all is calm, the present must be restorable. */

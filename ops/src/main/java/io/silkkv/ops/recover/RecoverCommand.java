@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -84,7 +85,8 @@ public final class RecoverCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "name this machine's data directory too, or add --dry-run");
     }
-    try (Recovery recovery = new Recovery(console.err()::println, console.nanoClock())) {
+    try (Recovery recovery =
+        new Recovery(console.err()::println, console.nanoClock(), InstantSource.system())) {
       for (Path directory : directories) {
         recovery.add(directory);
       }

@@ -9,10 +9,12 @@ import io.silkkv.engine.tools.NativeLibraries;
 import io.silkkv.engine.tools.NativeLibraryException;
 import io.silkkv.engine.volume.OfflineFileSystem;
 import io.silkkv.raftsm.command.EntryFormatException;
+import io.silkkv.router.VersionFloor;
 import io.silkkv.v1.Survivor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -30,18 +32,25 @@ public final class Recovery implements AutoCloseable {
 
   private final EngineResources resources;
   private final Consumer<String> progress;
+  private final InstantSource wallClock;
   private final List<SurvivingDisk> disks = new ArrayList<>();
 
   /**
    * @param progress gets a line before each step that may take long
    */
-  public Recovery(Consumer<String> progress, LongSupplier nanoTime) {
-    this(new OfflineFileSystem(new LocalFileSystem(new IoCounters())), progress, nanoTime);
+  public Recovery(Consumer<String> progress, LongSupplier nanoTime, InstantSource wallClock) {
+    this(
+        new OfflineFileSystem(new LocalFileSystem(new IoCounters())),
+        progress,
+        nanoTime,
+        wallClock);
   }
 
-  Recovery(FileSystem files, Consumer<String> progress, LongSupplier nanoTime) {
+  Recovery(
+      FileSystem files, Consumer<String> progress, LongSupplier nanoTime, InstantSource wallClock) {
     this.resources = EngineResources.create(files, MEMTABLE_BYTES, CACHE_BYTES, nanoTime, 0);
     this.progress = progress;
+    this.wallClock = wallClock;
   }
 
   /** Locks the data directory of a stopped node. */
@@ -134,7 +143,8 @@ public final class Recovery implements AutoCloseable {
   private void stage(SurvivingDisk disk, RecoveryPlan plan) throws IOException {
     progress.accept("Writing the new shards in " + disk.directory().root() + " ...");
     try {
-      disk.stage(plan);
+      // Each shard is on one disk, so the machines need not agree on the time.
+      disk.stage(plan, VersionFloor.above(plan.sequence(), wallClock.instant()));
     } catch (EngineException | CompletionException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param before the newest map that they have
  * @param after each shard has one replica, and nothing is pending
  * @param sources by shard id in {@code after}; a shard without one begins empty
- * @param sequence new writes get versions above it
+ * @param sequence the highest that has survived
  */
 public record RecoveryPlan(
     String id,

@@ -38,9 +38,6 @@ final class RecoveryPlanner {
   /** More than lost nodes can be ahead in map versions, epochs or terms, which clients remember. */
   private static final long LEAP = 1_000_000;
 
-  /** Likewise for versions of keys, which a restore raises by 2^32. */
-  private static final long SEQUENCE_LEAP = 1L << 40;
-
   private final List<Survivor> survivors;
   private final String id;
   private final List<ShardMap> newestFirst;
@@ -159,16 +156,9 @@ final class RecoveryPlanner {
         .addAllForgottenPeerIds(oldPeers())
         .setGrouping(grouping);
     long sequence =
-        copies.stream()
-            .mapToLong(source -> source.copy().getSequence())
-            .reduce(before.recoveries() * SEQUENCE_LEAP, Math::max);
+        copies.stream().mapToLong(source -> source.copy().getSequence()).max().orElse(0);
     return new RecoveryPlan(
-        id,
-        survivors,
-        before,
-        ShardMap.fromProto(map.build()),
-        Map.copyOf(sources),
-        sequence + SEQUENCE_LEAP);
+        id, survivors, before, ShardMap.fromProto(map.build()), Map.copyOf(sources), sequence);
   }
 
   /** One shard for each run of keys with the same source. The first keeps the id. */

@@ -91,15 +91,14 @@ final class SurvivingDisk implements AutoCloseable {
     return isPeerOf(plan) || !mark().isEmpty();
   }
 
-  void stage(RecoveryPlan plan) throws IOException {
+  void stage(RecoveryPlan plan, long sequence) throws IOException {
     Map<String, String> peers = new HashMap<>();
     plan.survivors()
         .forEach(each -> peers.put(each.getPeerId(), plan.after().node(each.getNodeId()).peerId()));
     for (Shard shard : plan.after().all()) {
       if (shard.replicaOn(directory.identity().nodeId()) != null) {
         SurvivingCopy source = plan.sources().get(shard.shardId());
-        salvage.stage(
-            plan.after(), shard, source == null ? null : source.copy(), plan.sequence(), peers);
+        salvage.stage(plan.after(), shard, source == null ? null : source.copy(), sequence, peers);
       }
     }
   }

@@ -30,10 +30,12 @@ import io.silkkv.raftsm.shard.ShardStep;
 import io.silkkv.raftsm.shard.StoreSetup;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.VersionFloor;
 import io.silkkv.v1.Survivor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -71,6 +73,7 @@ class RecoveryTest {
       EngineResources.create(files, 8L << 20, 1L << 20, System::nanoTime, 1);
 
   @TempDir Path dir;
+  private Instant now = Instant.parse("2027-01-01T00:00:00Z");
 
   @AfterEach
   void close() {
@@ -124,7 +127,7 @@ class RecoveryTest {
   }
 
   private Recovery recovery(FileSystem through, Path... roots) throws IOException {
-    Recovery recovery = new Recovery(through, line -> {}, System::nanoTime);
+    Recovery recovery = new Recovery(through, line -> {}, System::nanoTime, () -> now);
     for (Path root : roots) {
       recovery.add(root);
     }
@@ -150,7 +153,7 @@ class RecoveryTest {
           Cursor cursor = view.cursor(null, null)) {
         assertThat(directory.shardMap()).isEqualTo(plan.after());
         assertThat(directory.identity().peerId()).isEqualTo(shard.replicas().get(0).peerId());
-        assertThat(store.applied().sequence()).isEqualTo(plan.sequence());
+        assertThat(store.applied().sequence()).isEqualTo(VersionFloor.above(plan.sequence(), now));
         for (cursor.first(); cursor.valid(); cursor.next()) {
           keys++;
         }
@@ -175,6 +178,20 @@ class RecoveryTest {
     try (ReplicaStore store = store(root, 2)) {
       assertThat(store.expiry().clock().logged().origins().byPeer())
           .containsEntry(plan.after().node("n1").peerId(), 4711L);
+    }
+  }
+
+  @Test
+  void aSecondRecoveryOfTheSameStateRepeatsNoVersionOfTheFirst() throws IOException {
+    long seen = 3;
+    for (String name : List.of("first/n1", "second/n1")) {
+      Path root = disk(name, 2, 3);
+      recover(files, List.of(), root);
+      try (ReplicaStore store = store(root, 2)) {
+        assertThat(store.applied().sequence()).isGreaterThan(seen);
+        seen = store.applied().sequence() + 1_000_000;
+      }
+      now = now.plusSeconds(10);
     }
   }
 

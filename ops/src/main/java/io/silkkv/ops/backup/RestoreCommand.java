@@ -98,8 +98,8 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--bump-versions",
       paramLabel = "N",
       description =
-          "Versions go on this far above the largest that DEST and the time allow (default: 2^32).")
-  private long bump = 1L << 32;
+          "Versions go on this far above the largest that DEST and the time allow (default: 0).")
+  private long bump;
 
   @Option(
       names = "--parallel",
@@ -130,12 +130,11 @@ public final class RestoreCommand implements Callable<Integer> {
           new AccessRestore(new AccessClient(admin), rules, withoutAccessControl, this::printNote);
       ClusterClock time = ClusterClock.read(admin, admin.map().shards(), InstantSource.system());
       time.warning().ifPresent(console::report);
-      // The backup's own cluster knows its later versions, and its own newer rules.
+      // The backup's own cluster has newer rules.
       boolean isOrigin = isOrigin(admin, source);
-      long seen = isOrigin ? chosen.highestVersion() : chosen.highestVersionBy(time.latest());
       var options =
           Ingester.Options.DEFAULT
-              .withFloor(seen + bump)
+              .withFloor(chosen.highestVersionBy(time.latest()) + bump)
               .withScratch(scratch)
               .withTimeout(admin.deadline());
       Supplier<Duration> age = what.keepTtl() ? () -> Duration.ZERO : age(source, time);
@@ -146,7 +145,9 @@ public final class RestoreCommand implements Callable<Integer> {
         if (what.hasPrefix() || overwrite || onlyMissing) {
           // Rules of the cluster's own are newer: a merge would bring revoked tokens back.
           boolean withRules = overwrite && !isOrigin && !protection.hasOwnRules();
-          intoLive(restore, reader, names, protection, withRules);
+          // Its other shards know their versions. A new cluster's do not, and may hold the locks.
+          KeyRange raised = isOrigin ? KeyRange.ofPrefix(names.to()) : KeyRange.ALL;
+          intoLive(restore, reader, names, raised, protection, withRules);
         } else {
           catalog.checkComplete(source.backup());
           intoEmpty(restore, reader, admin, protection, isOrigin);
@@ -214,9 +215,9 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new OpsException(
           ExitCode.BAD_INPUT, "--to-prefix needs --prefix, and must not be empty");
     }
-    if (bump < 1 || bump > MAX_BUMP) {
+    if (bump < 0 || bump > MAX_BUMP) {
       throw new OpsException(
-          ExitCode.BAD_INPUT, "--bump-versions is " + bump + ", but must be from 1 to 2^48");
+          ExitCode.BAD_INPUT, "--bump-versions is " + bump + ", but must be from 0 to 2^48");
     }
   }
 
@@ -265,8 +266,8 @@ public final class RestoreCommand implements Callable<Integer> {
         source,
         () -> {
           SplitAndScatter shaping = new SplitAndScatter(admin, console);
+          restore.raiseVersions(KeyRange.ALL);
           if (isNew) {
-            restore.raiseAllVersions();
             shaping.spread(source.backup().shards());
           }
           shaping.split(source.starts());
@@ -282,6 +283,7 @@ public final class RestoreCommand implements Callable<Integer> {
       Restore restore,
       BackupReader reader,
       PrefixRewrite names,
+      KeyRange raised,
       AccessRestore protection,
       boolean withRules)
       throws IOException, InterruptedException {
@@ -294,6 +296,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (withRules) {
       protection.restoreRules();
     }
+    resumably(reader.source(), () -> restore.raiseVersions(raised));
     writing(
         restore,
         reader,

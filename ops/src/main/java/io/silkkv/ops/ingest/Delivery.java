@@ -7,6 +7,7 @@ import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KeyText;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.NodeInfo;
@@ -14,6 +15,7 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.UuidBytes;
 import io.silkkv.v1.CommitTableRequest;
+import io.silkkv.v1.CommitTableResponse;
 import io.silkkv.v1.CommitTableResponse.Outcome;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
@@ -49,7 +51,9 @@ final class Delivery {
   /** How a delivery ends. */
   enum End {
     APPLIED,
-    /** It never will be applied, and the map shows the boundary at which to cut it. */
+    /**
+     * It never will be applied to all its range, and the map shows the boundary at which to cut it.
+     */
     SPLIT
   }
 
@@ -136,7 +140,7 @@ final class Delivery {
       request.setTable(piece.table().summary()).addAllHolderPeerIds(holders.values());
     }
     proposed = true;
-    Outcome outcome = calls.commit(map.shards().node(leader), request.build()).getOutcome();
+    Outcome outcome = outcome(calls.commit(map.shards().node(leader), request.build()));
     if (outcome == Outcome.APPLIED) {
       return End.APPLIED;
     } else if (outcome != Outcome.SPLIT) {
@@ -150,6 +154,15 @@ final class Delivery {
       throw retry("shard " + shard.shardId() + " is being split");
     }
     return End.SPLIT;
+  }
+
+  /** A floor names no key, so its shard takes it even if a split has taken a part of the range. */
+  private Outcome outcome(CommitTableResponse response) {
+    boolean missesKeys =
+        piece.changesNoKey()
+            && !response.getEnd().isEmpty()
+            && KeyOrder.isBefore(response.getEnd(), piece.range().end());
+    return missesKeys ? Outcome.SPLIT : response.getOutcome();
   }
 
   /**

@@ -5,11 +5,15 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.Limits;
+import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
@@ -126,6 +130,25 @@ public final class Ingester implements AutoCloseable {
     return done();
   }
 
+  /** Gives every shard that has keys of a range the floor for versions, and changes no key. */
+  public void raiseVersions(KeyRange range) throws IOException, InterruptedException {
+    for (Piece piece : perShard(range)) {
+      send(piece);
+    }
+    awaitAtMost(0);
+  }
+
+  private List<Piece> perShard(KeyRange range) {
+    ShardMap map = client.map().shards();
+    List<Piece> pieces = new ArrayList<>();
+    for (ByteString from = range.start(); !from.equals(range.end()); ) {
+      ByteString end = range.endIn(map.find(from));
+      pieces.add(new Piece(UUID.randomUUID(), new KeyRange(from, end), false, null));
+      from = end;
+    }
+    return pieces;
+  }
+
   public Totals done() {
     return Objects.requireNonNull(done.get());
   }
@@ -137,15 +160,18 @@ public final class Ingester implements AutoCloseable {
 
   private void sendFinished() throws IOException, InterruptedException {
     for (Piece next = cutter.poll(); next != null; next = cutter.poll()) {
-      awaitAtMost(DELIVERIES - 1);
-      Piece piece = next;
-      var _ =
-          deliveries.submit(() -> {
-            deliver(piece);
-            return piece;
-          });
-      underWay++;
+      send(next);
     }
+  }
+
+  private void send(Piece piece) throws IOException, InterruptedException {
+    awaitAtMost(DELIVERIES - 1);
+    var _ =
+        deliveries.submit(() -> {
+          deliver(piece);
+          return piece;
+        });
+    underWay++;
   }
 
   private void awaitAtMost(int left) throws IOException, InterruptedException {
@@ -173,6 +199,12 @@ public final class Ingester implements AutoCloseable {
   }
 
   private void deliverInParts(Piece piece) throws IOException, InterruptedException {
+    if (piece.changesNoKey()) {
+      for (Piece part : perShard(piece.range())) {
+        deliver(part);
+      }
+      return;
+    }
     try (TableCutter parts = cutter(piece.clears() ? piece.range() : null)) {
       if (piece.table() != null) {
         parts.addAll(piece.table());

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param table null when the range has no records
  */
 record Piece(UUID id, KeyRange range, boolean clears, @Nullable Table table) {
+  /** Whether it only gives the shard of its range the floor for versions. */
+  boolean changesNoKey() {
+    return !clears && table == null;
+  }
+
   /**
    * @param recordBytes of its keys and values
    */

@@ -41,9 +41,6 @@ public final class Restore {
   private final AtomicReference<Ingester.Totals> restored =
       new AtomicReference<>(Ingester.Totals.NONE);
 
-  /** Written before the workers begin. */
-  private boolean allRaised;
-
   /**
    * How the keys of a live range differ from the backup's.
    *
@@ -99,22 +96,20 @@ public final class Restore {
           keys.add(part.restored().records());
           expired.add(part.expired());
         });
+    return isUnused();
+  }
+
+  private boolean isUnused() {
     return leftovers.stream().allMatch(ResumeCheck::isNothing);
   }
 
   /**
-   * Gives a cluster without keys the floor for versions. Shards that are split off later inherit
-   * it, which saves each a commit.
+   * Gives the shards of a range the floor for versions, and changes no key. Call it before any
+   * write: puts carry no floor, and some shards get no table.
    */
-  public void raiseAllVersions() throws IOException, InterruptedException {
-    raiseVersions(KeyRange.ALL);
-    allRaised = true;
-  }
-
-  /** Puts, and shards that get no table, need the floor too. */
-  private void raiseVersions(KeyRange empty) throws IOException, InterruptedException {
-    try (Ingester floor = new Ingester(cluster, options.replacing(empty.start(), empty.end()))) {
-      var _ = floor.finish();
+  public void raiseVersions(KeyRange range) throws IOException, InterruptedException {
+    try (Ingester floor = new Ingester(cluster, options)) {
+      floor.raiseVersions(range);
     }
   }
 
@@ -127,8 +122,8 @@ public final class Restore {
 
   /** Its tables carry no range tombstone, which saves a compaction and lets puts go beside them. */
   private void fillPart(KeyRange part) throws IOException, InterruptedException {
-    if (!allRaised) {
-      raiseVersions(part);
+    if (!isUnused()) {
+      clear(part);
     }
     BatchWriter batches = new BatchWriter(client.async(), false);
     try (Ingester ingester = new Ingester(cluster, options)) {
@@ -142,6 +137,13 @@ public final class Restore {
             }
           }));
       add(batches.finish().plus(ingester.finish()));
+    }
+  }
+
+  /** Deletes what an earlier run has written behind its first missing key. */
+  private void clear(KeyRange rest) throws IOException, InterruptedException {
+    try (Ingester nothing = new Ingester(cluster, options.replacing(rest.start(), rest.end()))) {
+      var _ = nothing.finish();
     }
   }
 

@@ -9,13 +9,13 @@ import io.silkkv.ops.backup.catalog.PruneGuard;
 import io.silkkv.ops.backup.catalog.Timeline;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.VersionFloor;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +28,6 @@ public final class Selection implements AutoCloseable {
    * A prune may delete what was chosen before it is held. Something else is then the right choice.
    */
   private static final int ATTEMPTS = 3;
-
-  /** A wrong clock must not use up the 55 bits of a version. */
-  private static final Instant LAST_TIME = Instant.parse("2200-01-01T00:00:00Z");
 
   private final BackupCatalog catalog;
   private final BackupHistory history;
@@ -154,23 +151,15 @@ public final class Selection implements AutoCloseable {
   }
 
   /**
-   * A version above all that clients may have seen, if the cluster itself is gone. One that an
-   * earlier restore has filled may have left no trace in the destination. So the result rises by
-   * one each microsecond, which is faster than a shard takes writes, and is the same for all
-   * choices.
+   * A version above all that clients may have seen by a time. It is the same for all choices, and
+   * also covers clusters that have left no trace in the destination.
    */
   public long highestVersionBy(Instant now) {
-    Instant time = Collections.min(List.of(now, LAST_TIME));
-    Instant since = Collections.min(List.of(timeline.lastDate().orElse(time), time));
-    return micros(time) + Math.max(0, highestVersion() - micros(since));
-  }
-
-  private static long micros(Instant time) {
-    return TimeUnit.MILLISECONDS.toMicros(Math.max(0, time.toEpochMilli()));
+    return VersionFloor.above(highestVersion(), timeline.lastDate().orElse(now), now);
   }
 
   /** Clients have also seen the versions of later backups and changes. */
-  public long highestVersion() {
+  private long highestVersion() {
     return history.backups().stream()
         .mapToLong(each -> each.sequences().highest())
         .reduce(Math.max(source.sequence(), catalog.archive().highestVersion(points)), Math::max);

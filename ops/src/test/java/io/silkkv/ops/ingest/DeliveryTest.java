@@ -76,6 +76,21 @@ class DeliveryTest {
   }
 
   @Test
+  void aFloorThatASplitHasOvertakenIsCutOnceTheMapShowsIt() throws Exception {
+    nodes.end = ByteString.copyFromUtf8("m");
+    nodes.answers.add(() -> Outcome.APPLIED);
+    nodes.answers.add(() -> {
+      nodes.splits.add(nodes.end);
+      return Outcome.APPLIED;
+    });
+    nodes.answers.add(() -> Outcome.APPLIED);
+    var floor = new Delivery(nodes, new Piece(piece.id(), piece.range(), false, null), 7);
+
+    assertThat(floor.run(LONG)).isEqualTo(Delivery.End.SPLIT);
+    assertThat(nodes.commits).noneMatch(CommitTableRequest::hasClear);
+  }
+
+  @Test
   void whenTheLeaderHasLostTheTableAllAreAskedAgain() throws Exception {
     nodes.answers.add(() -> Outcome.NOT_STAGED);
     nodes.answers.add(() -> Outcome.APPLIED);
@@ -90,6 +105,7 @@ class DeliveryTest {
     private final List<String> staged = new ArrayList<>();
     private final List<CommitTableRequest> commits = new ArrayList<>();
     private String dead = "";
+    private ByteString end = ByteString.EMPTY;
 
     @Override
     public ClusterMap map() {
@@ -115,7 +131,10 @@ class DeliveryTest {
     @Override
     public CommitTableResponse commit(NodeInfo leader, CommitTableRequest request) {
       commits.add(request);
-      return CommitTableResponse.newBuilder().setOutcome(answers.remove().get()).build();
+      return CommitTableResponse.newBuilder()
+          .setOutcome(answers.remove().get())
+          .setEnd(end)
+          .build();
     }
 
     @Override

@@ -12,8 +12,10 @@ import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.local.ClusterRequest;
 import io.silkkv.router.Shard;
+import io.silkkv.router.VersionFloor;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -136,6 +138,31 @@ class RestoreIT {
         Files.move(backups, dir.resolve("unmounted"));
         silkkv("backup", backups, target).ends(3, "--new-destination");
         Files.move(dir.resolve("unmounted"), backups);
+      }
+    }
+  }
+
+  @Test
+  void aPartialRestoreIntoANewClusterRaisesAllShardsAndDeletesNothing() throws Exception {
+    Path backups = dir.resolve("backups");
+    long seen = 0;
+    try (TestCluster source = cluster(dir.resolve("source"), 1, 1)) {
+      for (int i = 0; i < 20; i++) {
+        seen = source.client().put("a/" + i, "old");
+      }
+      silkkv("backup", backups, source).ends(0, "");
+    }
+    try (TestCluster target = cluster(dir.resolve("target"), 1, 1)) {
+      silkkv("shard", "split", TestCluster.DATA_SHARD, "m", target).ends(0, "");
+      target.client().put("z", "early");
+      for (String way : List.of("--only-missing", "--prefix=a/")) {
+        silkkv("restore", backups, target, way, "-y").ends(0, "restored 20 keys");
+
+        assertThat(target.client().get("z")).isPresent();
+        assertThat(target.client().get("a/0").orElseThrow().version()).isGreaterThan(seen);
+        assertThat(target.client().put("zz", "lock")).isGreaterThan(seen);
+        // Another cluster, restored meanwhile, may have given out this one.
+        seen = VersionFloor.at(Instant.now());
       }
     }
   }

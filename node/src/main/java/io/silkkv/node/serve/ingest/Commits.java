@@ -19,6 +19,7 @@ import io.silkkv.v1.Applied;
 import io.silkkv.v1.CommitTableResponse;
 import io.silkkv.v1.CommitTableResponse.Outcome;
 import io.silkkv.v1.Reason;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +63,10 @@ record Commits(
     }
     return locks
         .inTurn(replica, Access.of(ingest), LOCK_WAIT_NANOS, () -> replica.ingest(ingest))
-        .thenApply(waited -> response(shardId, result(shardId, waited)).build());
+        .thenApply(waited ->
+            response(shardId, result(shardId, waited))
+                .setEnd(bytes(Objects.requireNonNullElse(replica.end(), Slice.EMPTY)))
+                .build());
   }
 
   private static CommandResult result(long shardId, LockQueue.Outcome waited) {

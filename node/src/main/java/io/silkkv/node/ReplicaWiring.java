@@ -149,7 +149,7 @@ final class ReplicaWiring {
         closers.add(
             "Raft server",
             machine.startReplicas(
-                NodeOptions.server(config, volumes, machine.tls()),
+                NodeOptions.server(config, volumes, maps, machine.tls()),
                 resources,
                 engine,
                 listener,

@@ -2,6 +2,7 @@ package io.silkkv.node.boot;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.io.DirectIo;
+import io.silkkv.node.cluster.map.ShardMapHolder;
 import io.silkkv.node.net.request.RequestOptions;
 import io.silkkv.node.platform.config.ClientLimits;
 import io.silkkv.node.platform.config.NodeConfig;
@@ -17,6 +18,7 @@ import io.silkkv.raftsm.options.RaftSettings;
 import io.silkkv.raftsm.options.ReplicaOptions;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.transfer.TransferOptions;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.GroupCount;
 import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
@@ -123,7 +125,8 @@ public final class NodeOptions {
         Duration.ofNanos(1_000L * config.get(Setting.REQUESTS_SCAN_MICROS)));
   }
 
-  private static ReplicaOptions replicas(NodeConfig config, NodeVolumes volumes) {
+  private static ReplicaOptions replicas(
+      NodeConfig config, NodeVolumes volumes, ShardMapHolder maps) {
     ProposalOptions defaults = ProposalOptions.DEFAULT;
     return new ReplicaOptions(
         SessionOptions.DEFAULT,
@@ -144,7 +147,8 @@ public final class NodeOptions {
         new HistoryOptions(
             Duration.ofMillis(config.get(Setting.WATCH_HISTORY_MILLIS)),
             config.get(Setting.WATCH_HISTORY_BYTES)),
-        config.get(Setting.REQUESTS_DISK_READ_WORKERS));
+        config.get(Setting.REQUESTS_DISK_READ_WORKERS),
+        maps.confirmed() && FeatureLevel.isCurrent(maps.map()));
   }
 
   /**
@@ -186,14 +190,15 @@ public final class NodeOptions {
             config.get(Setting.RAFT_KEEP_LOG_BYTES)));
   }
 
-  public static ReplicaServerOptions server(NodeConfig config, NodeVolumes volumes, NodeTls tls) {
+  public static ReplicaServerOptions server(
+      NodeConfig config, NodeVolumes volumes, ShardMapHolder maps, NodeTls tls) {
     return new ReplicaServerOptions(
         volumes.data().identity().peerId(),
         config.get(Setting.NODE_DATA_DIR),
         config.listen().raft().host(),
         config.listen().raft().port(),
         raft(config),
-        replicas(config, volumes),
+        replicas(config, volumes, maps),
         TransferOptions.DEFAULT.withRates(
             config.get(Setting.RAFT_TRANSFER_RATE), config.get(Setting.RAFT_TRANSFER_URGENT_RATE)),
         initialMap(config).groups().size(),

@@ -13,7 +13,9 @@ import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.shard.NewShards;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.router.VersionFloor;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +83,11 @@ final class EntryApplier {
   List<@Nullable CommandResult> apply(LogEntry entry, Position at, long loggedBytes)
       throws IOException {
     List<@Nullable CommandResult> results = Collections.emptyList();
-    if (entry instanceof LogEntry.Commands commands) {
+    if (entry instanceof LogEntry.Blank) {
+      // Each term begins with one.
+      LossTerms.leapBetween(shardSet.position().term(), at.term())
+          .ifPresent(time -> leapAll(time, at));
+    } else if (entry instanceof LogEntry.Commands commands) {
       results = commands(commands, at, loggedBytes);
     } else if (entry instanceof LogEntry.SoloSplit split) {
       results = Collections.singletonList(shardSet.founded() ? MOVED : soloSplit(split, at));
@@ -99,6 +106,32 @@ final class EntryApplier {
     }
     shardSet.passed(at);
     return results;
+  }
+
+  /** A loss was accepted: clients may have seen versions that no shard knows any more. */
+  private void leapAll(Instant time, Position at) {
+    for (ShardSetEntry listed : List.copyOf(shardSet.entries())) {
+      if (!listed.released()) {
+        leap(listed, at, known -> VersionFloor.above(known, time));
+      }
+    }
+  }
+
+  /**
+   * The first step of a shard that comes after a loss. The lost log may have had it come before,
+   * and take writes.
+   */
+  private void enterAfterLoss(ShardSetEntry listed, Position at, Instant time) {
+    leap(listed, at, known -> Math.max(known, VersionFloor.at(time)));
+  }
+
+  private void leap(ShardSetEntry listed, Position at, LongUnaryOperator sequence) {
+    stores.get(listed.shardId()).steps().leap(listed.step(at), sequence);
+    ReplicaStore child = earlyChildren.get(listed.shardId());
+    if (child != null) {
+      child.steps().leap(listed.step(at).mirror(), sequence);
+    }
+    passed(listed, at);
   }
 
   private List<@Nullable CommandResult> commands(
@@ -198,10 +231,11 @@ final class EntryApplier {
       }
       case ShardSetChange.Adopt adopt -> {
         Position released = new Position(adopt.term(), adopt.index());
-        skip(
+        var listed =
             new ShardSetEntry(
-                adopt.shardId(), released.plus(new Position(0, 1)), released.index(), released, 0),
-            at);
+                adopt.shardId(), released.plus(new Position(0, 1)), released.index(), released, 0);
+        LossTerms.leapOf(at.term())
+            .ifPresentOrElse(time -> enterAfterLoss(listed, at, time), () -> skip(listed, at));
         // Not at the release: calls wait from there to here, and the logs need the disk.
         stores.get(adopt.shardId()).flushes().flushSoon();
       }
@@ -232,6 +266,7 @@ final class EntryApplier {
       if (shardId != founder.shardId()) {
         stores.get(shardId).open(true);
         shardSet.put(ShardSetEntry.of(shardId, Position.NONE));
+        LossTerms.leapOf(at.term()).ifPresent(time -> enterAfterLoss(listed(shardId), at, time));
       }
     }
   }

@@ -52,6 +52,11 @@ public final class HistoryRecords {
     return record.build();
   }
 
+  /** Of versions that a shard passes over, because lost writes may have had them. */
+  public static HistoryRecord lost(long after, long upTo) {
+    return between(after, upTo).setLoss(true).build();
+  }
+
   /** Of a split. The keys that the shard deletes for it have not changed. */
   public static HistoryRecord split(long after, long upTo, Split split) {
     return between(after, upTo)

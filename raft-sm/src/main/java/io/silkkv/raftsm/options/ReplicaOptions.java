@@ -15,6 +15,7 @@ import io.silkkv.raftsm.history.HistoryOptions;
  *     bounds what a restart replays and what cannot be purged
  * @param history how many changes of watched shards a node keeps
  * @param diskReaders threads of a node that read ahead for the entries which it has received
+ * @param allUpgraded whether the cluster was at the current feature level when the node started
  */
 public record ReplicaOptions(
     SessionOptions sessions,
@@ -22,7 +23,8 @@ public record ReplicaOptions(
     long sessionBytes,
     long unflushedLogBytes,
     HistoryOptions history,
-    int diskReaders) {
+    int diskReaders,
+    boolean allUpgraded) {
 
   /** 128 MiB of sessions, 256 MiB of unflushed log, four disk readers. */
   public static final ReplicaOptions DEFAULT =
@@ -32,7 +34,8 @@ public record ReplicaOptions(
           128L << 20,
           256L << 20,
           HistoryOptions.DEFAULT,
-          4);
+          4,
+          true);
 
   /**
    * @throws IllegalArgumentException when the limit is not positive

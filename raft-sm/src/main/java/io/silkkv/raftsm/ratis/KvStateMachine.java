@@ -169,7 +169,13 @@ public final class KvStateMachine extends BaseStateMachine {
     LogDirectory.syncNames(files, log);
     StartingShardSet start = new StartingShards(files, own, log).open(stores, voters);
     Position position = start.shardSet().position();
-    new StartingLog(number, files, own, listener, environment.wallClock())
+    new StartingLog(
+            number,
+            files,
+            own,
+            listener,
+            environment.wallClock(),
+            environment.options().allUpgraded())
         .prepare(storage, new LogEnd(position.term(), position.index()), voters);
     syncHook =
         new LogSyncHook(files, log, own.endMarker(), syncs, this::logWritten, listener::fatal);

@@ -1,7 +1,7 @@
 package io.silkkv.raftsm.ratis;
 
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.host.AcceptedLosses;
+import io.silkkv.raftsm.group.LossTerms;
 import io.silkkv.raftsm.host.VoteBan;
 import io.silkkv.raftsm.log.LogDamagedException;
 import io.silkkv.raftsm.ratis.log.LogCheck;
@@ -37,18 +37,21 @@ final class StartingLog {
   private final ReplicaFiles own;
   private final ReplicaListener listener;
   private final InstantSource wallClock;
+  private final boolean allUpgraded;
 
   StartingLog(
       long group,
       FileSystem files,
       ReplicaFiles own,
       ReplicaListener listener,
-      InstantSource wallClock) {
+      InstantSource wallClock,
+      boolean allUpgraded) {
     this.group = group;
     this.files = files;
     this.own = own;
     this.listener = listener;
     this.wallClock = wallClock;
+    this.allUpgraded = allUpgraded;
   }
 
   /**
@@ -94,7 +97,8 @@ final class StartingLog {
     // A group without members is started once more, with them.
     if (own.ban().lossAccepted() && !voters.isEmpty()) {
       RaftStorageMetadataFile terms = storage.getMetadataFile();
-      long leap = AcceptedLosses.termAfter(terms.getMetadata().getTerm(), wallClock.instant());
+      boolean versionsLeap = allUpgraded || own.ban().isAlone(voters);
+      long leap = LossTerms.after(terms.getMetadata().getTerm(), wallClock.instant(), versionsLeap);
       terms.persist(RaftStorageMetadata.valueOf(leap, null));
       own.ban().lift();
     }

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.shard;
 
 import io.silkkv.raftsm.history.ChangeRecorder;
+import io.silkkv.raftsm.history.HistoryRecords;
 import io.silkkv.raftsm.shard.StoreEngine.Open;
 import io.silkkv.v1.HistoryRecord;
 import java.util.function.BiFunction;
@@ -18,6 +19,16 @@ record StoreHistory(ReplicaStore store, ChangeRecorder recorder) {
       if (upTo > after) {
         recorder.record(change.apply(after, upTo));
       }
+    }
+  }
+
+  /**
+   * Adds a leap over lost versions, which hides the records of the lost writes. Also if the shard
+   * is not watched: the command that said so may be among them. Under the store's mutex.
+   */
+  void addLoss(ShardStep step, long after, long upTo) {
+    if (!step.mirrored() && upTo > after) {
+      recorder.record(HistoryRecords.lost(after, upTo));
     }
   }
 

@@ -1,6 +1,8 @@
 package io.silkkv.raftsm.shard;
 
 import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.command.Split;
@@ -14,6 +16,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +120,26 @@ public final class StoreSteps {
   private static List<CommandResult> skip(Open now, ShardStep step) {
     now.applier().skip(step.term(), step.index());
     return List.of();
+  }
+
+  /**
+   * Takes a step that changes no key, but moves the sequence past versions that may be lost.
+   *
+   * @param sequence gives the new sequence for the present one
+   */
+  public void leap(ShardStep step, LongUnaryOperator sequence) {
+    Function<Open, @Nullable List<CommandResult>> work =
+        now -> {
+          long after = now.engine().applied().sequence();
+          long upTo = sequence.applyAsLong(after);
+          now.engine().write(new WriteBatch(), new LogPosition(step.term(), step.index(), upTo));
+          store.history().addLoss(step, after, upTo);
+          return List.of();
+        };
+    if (take(step, work) != null && !step.mirrored()) {
+      // A further loss of the log must not take the leap with it.
+      store.flushes().flushSoon();
+    }
   }
 
   /** Takes the step from which on it is {@link ReplicaStore#shared}. */

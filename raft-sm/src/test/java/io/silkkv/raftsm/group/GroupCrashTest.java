@@ -35,6 +35,7 @@ class GroupCrashTest {
         "merge",
         "prepared merge",
         "handover",
+        "loss",
         "ingest"
       })
   void everyStepLeavesOneOwnerNoOrphanAndRetriesExactlyOnce(String operation) throws IOException {
@@ -61,6 +62,7 @@ class GroupCrashTest {
           history.merge(25);
         }
         case "handover" -> history.handOver(3);
+        case "loss" -> history.acceptLoss(2);
         case "ingest" -> {
           history.ingest(2, table, true);
           history.leader.settle();

@@ -47,6 +47,9 @@ final class History implements AutoCloseable {
   /** Value and version of each live key. */
   private final NavigableMap<Integer, String> values = new TreeMap<>();
 
+  /** For each key, the highest version that a lost write had. */
+  private final Map<Integer, Long> seen = new TreeMap<>();
+
   private long nextId = 5;
   private long mapVersion;
 
@@ -92,6 +95,7 @@ final class History implements AutoCloseable {
       assertThat(writes)
           .as("versions of a key grow")
           .noneMatch(write -> write.key() == key && write.version() >= version);
+      assertThat(version).as("no lost version repeats").isGreaterThan(seen.getOrDefault(key, 0L));
       values.put(key, "v" + writes.size() + "@" + version);
       writes.add(new Write(key, command, version));
     }
@@ -203,16 +207,29 @@ final class History implements AutoCloseable {
     change(from.group(), new ShardSetChange.Drop(from.shardId()));
   }
 
+  /**
+   * A group accepts a loss, of writes that had the next thousand versions of each of its shards.
+   */
+  void acceptLoss(long group) throws IOException {
+    for (int key = 0; key < KEYS; key++) {
+      if (owner(key).group() == group) {
+        seen.put(key, leader.stores.find(owner(key).shardId()).applied().sequence() + 1_000);
+      }
+    }
+    append(group, SimulatedNode.AFTER_LOSS);
+  }
+
   void goOn(RandomGenerator random, int steps) throws IOException {
     for (int i = 0; i < steps; i++) {
       int key = random.nextInt(KEYS);
-      switch (random.nextInt(15)) {
+      switch (random.nextInt(16)) {
         case 0, 1 -> split(key);
         case 2 -> merge(key);
         case 3 -> handOver(key);
         case 4 -> leader.tick();
         case 5, 6 -> ingest(key, stage(key), random.nextBoolean());
         case 7 -> repeatIngests(random.nextBoolean());
+        case 8 -> acceptLoss(owner(key).group());
         default -> put(key);
       }
     }

@@ -258,9 +258,7 @@ class SalvageTest {
     for (int index = 0; index < log.size(); index++) {
       // The terms of SimulatedNode, which the adoptions name.
       var entry =
-          LogEntryProto.newBuilder()
-              .setIndex(index)
-              .setTerm(group == 2 ? 40 + index / 9 : 1 + index / 5);
+          LogEntryProto.newBuilder().setIndex(index).setTerm(SimulatedNode.term(group, log, index));
       if (log.get(index) instanceof LogEntry.Change change) {
         entry.setStateMachineLogEntry(data(EntryCodec.entry(change)));
       } else if (log.get(index) instanceof LogEntry.Ingestion ingestion) {

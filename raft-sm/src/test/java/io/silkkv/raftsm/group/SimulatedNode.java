@@ -25,6 +25,7 @@ import io.silkkv.raftsm.transfer.ReplicaProgress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +46,11 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   static final long ENTRY_BYTES = 100;
   static final long LOG_LIMIT = 16 * ENTRY_BYTES;
   static final Path SHARDS = Path.of("/data/shards");
+
+  /** Where this very object is in a log, the term leaps. */
+  static final LogEntry AFTER_LOSS = new LogEntry.Blank();
+
+  private static final Instant LOSSES_BEGIN = Instant.parse("2027-01-01T00:00:00Z");
 
   final FileSystem files;
   final ShardStores stores;
@@ -119,9 +125,16 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     if (index <= group(group).snapshots().durable().index()) {
       throw new IOException("entry " + index + " is purged");
     }
+    List<LogEntry> log = logs.get(group);
+    return new LogTail.Entry(term(group, log, (int) index), log.get((int) index));
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  static long term(long group, List<LogEntry> log, int index) {
+    long losses = log.stream().limit(index + 1L).filter(entry -> entry == AFTER_LOSS).count();
+    long leap = losses == 0 ? 0 : LossTerms.after(0, LOSSES_BEGIN.plusSeconds(losses), true);
     // The groups' terms have nothing in common.
-    return new LogTail.Entry(
-        group == 2 ? 40 + index / 9 : 1 + index / 5, logs.get(group).get((int) index));
+    return leap + (group == 2 ? 40 + index / 9 : 1 + index / 5);
   }
 
   GroupState group(long number) {

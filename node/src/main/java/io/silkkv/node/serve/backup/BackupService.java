@@ -11,6 +11,7 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.node.cluster.map.MetaStore;
 import io.silkkv.node.platform.control.ControlLoop;
 import io.silkkv.raftsm.ReplicaServer;
+import io.silkkv.raftsm.group.LossTerms;
 import io.silkkv.raftsm.host.AcceptedLosses;
 import io.silkkv.raftsm.propose.ProposalException;
 import io.silkkv.raftsm.transfer.PinnedFiles;
@@ -243,7 +244,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
 
   private List<String> lossesOfGroups() {
     return server.groups().stream()
-        .flatMap(group -> AcceptedLosses.lastOf(group.number(), group.term()).stream())
+        .flatMap(group -> LossTerms.lastLoss(group.number(), group.term()).stream())
         .toList();
   }
 

@@ -10,7 +10,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.host.AcceptedLosses;
+import io.silkkv.raftsm.group.LossTerms;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Locks.Held;
@@ -106,7 +106,7 @@ final class ClusterNodes implements WatchCluster {
   }
 
   private static String acceptedLoss(ShardReplica replica) {
-    return AcceptedLosses.lastOf(replica.group().number(), replica.group().term()).orElse("");
+    return LossTerms.lastLoss(replica.group().number(), replica.group().term()).orElse("");
   }
 
   @Override

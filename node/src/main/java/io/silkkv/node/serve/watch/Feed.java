@@ -86,7 +86,9 @@ final class Feed {
 
   /** Gives its parts the next record. Some may leave. */
   void take(HistoryRecord record) {
-    if (record.hasSplit()) {
+    if (record.getLoss() || standsOnSkippedVersion(record)) {
+      parts().forEach(part -> part.watch().fail(ServedWatch.WRITES_LOST));
+    } else if (record.hasSplit()) {
       parts().forEach(part -> part.watch().split(part, record));
     } else if (record.hasMerge()) {
       parts().forEach(part -> part.watch().merge(part, record.getMerge()));
@@ -100,6 +102,15 @@ final class Feed {
       matches.forEach((part, changes) -> part.watch().send(part, changes, record.getUpTo()));
     }
     sequence = record.getUpTo();
+  }
+
+  /**
+   * An ingest with a floor passes over versions. A watch that has seen one of them has seen another
+   * past, as when a restore follows a rollback of all disks.
+   */
+  private boolean standsOnSkippedVersion(HistoryRecord record) {
+    return sequence > record.getAfter()
+        && record.getUpTo() - record.getAfter() > record.getChangesCount();
   }
 
   /** A watch may begin between two commands of a record. */

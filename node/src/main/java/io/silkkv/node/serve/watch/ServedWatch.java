@@ -33,6 +33,11 @@ final class ServedWatch {
           Reason.HISTORY_LOST,
           "a loss was accepted in a watched shard since the watch began; watch anew with a scan");
 
+  static final ErrorDetail WRITES_LOST =
+      KvErrors.refused(
+          Reason.HISTORY_LOST,
+          "the cluster has lost writes since the watch began; watch anew with a scan");
+
   private final long id;
   private final WatchCursor asked;
   private final WatchedKeys keys;
@@ -46,7 +51,7 @@ final class ServedWatch {
   /** What a resumed watch has yet to reach before it has caught up. */
   private final Deque<HistoryMark> goals = new ArrayDeque<>();
 
-  /** The accepted losses that precede it. Versions repeat after a loss, so any other ends it. */
+  /** The accepted losses that precede it. Any other ends it, also if versions have not leapt. */
   private final Set<String> losses = new TreeSet<>();
 
   private boolean parked;
@@ -103,10 +108,7 @@ final class ServedWatch {
       fail(LOSS_ACCEPTED);
       return;
     } else if (asked.getRecoveries() != map.recoveries() || isAheadOf(marks)) {
-      fail(
-          KvErrors.refused(
-              Reason.HISTORY_LOST,
-              "the cluster has lost writes since the token was made; watch anew with a scan"));
+      fail(WRITES_LOST);
       return;
     } else {
       for (WatchPosition at : asked.getPositionsList()) {

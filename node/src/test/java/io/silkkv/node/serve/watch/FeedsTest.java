@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.history.HistoryOptions;
+import io.silkkv.raftsm.history.HistoryRecords;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ErrorDetail;
@@ -86,6 +87,35 @@ class FeedsTest {
     assertThat(later).allMatch(watcher -> watcher.changes.size() == 10);
     assertThat(earlier.changes).isEmpty();
     assertThat(earlier.error).isEqualTo(Reason.HISTORY_LOST);
+  }
+
+  @Test
+  void aLeapOverLostVersionsEndsAWatchAlsoIfItsGroupKnowsOfNoLoss() {
+    Watcher watcher = new Watcher("k", false, 0);
+    put("k");
+    history.add(HistoryRecords.lost(1, 2));
+    put("k");
+
+    catchUp();
+
+    assertThat(watcher.changes).extracting(WatchChange::getVersion).containsExactly(1L);
+    assertThat(watcher.error).isEqualTo(Reason.HISTORY_LOST);
+  }
+
+  @Test
+  void aFloorEndsTheWatchesThatHaveSeenAVersionWhichItPassesOver() {
+    Watcher current = new Watcher("k", false, 0);
+    // The history is read by index, so both find the same record.
+    HistoryRecord floor = HistoryRecord.newBuilder().setAfter(0).setUpTo(2).build();
+    history.add(floor);
+    catchUp();
+    history.add(floor);
+    Watcher ofAnotherPast = new Watcher("k", false, 1);
+
+    catchUp();
+
+    assertThat(ofAnotherPast.error).isEqualTo(Reason.HISTORY_LOST);
+    assertThat(current.error).isNotEqualTo(Reason.HISTORY_LOST);
   }
 
   @Test
@@ -187,7 +217,8 @@ class FeedsTest {
     public CompletableFuture<HistoryPage> read(String nodeId, long shardId, long after) {
       int end = Math.min(history.size(), (int) after + PAGE_RECORDS);
       pagesRead += end > after ? 1 : 0;
-      var page = HistoryPage.newBuilder().addAllRecords(history.subList((int) after, end));
+      var page =
+          HistoryPage.newBuilder().addAllRecords(history.subList(Math.min(end, (int) after), end));
       return CompletableFuture.supplyAsync(page.setAcceptedLoss(acceptedLoss)::build, reads::add);
     }
 

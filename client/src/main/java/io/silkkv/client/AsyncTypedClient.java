@@ -63,12 +63,13 @@ public final class AsyncTypedClient<K, V> {
 
   /** See {@link TypedClient#range}. */
   public ScanOptions range(K start, K end) {
-    return ScanOptions.range(codecs.bound(start), codecs.bound(end));
+    return codecs.bounds(start, end).scan();
   }
 
   /** See {@link TypedClient#deleteRange}. */
   public CompletableFuture<Void> deleteRange(K start, K end) {
-    return client.deleteRange(codecs.bound(start), codecs.bound(end));
+    Codecs.Bounds range = codecs.bounds(start, end);
+    return client.deleteRange(range.start(), range.end());
   }
 
   /** See {@link AsyncKvClient#scan}. The scan must read values, and fails at an undecodable one. */

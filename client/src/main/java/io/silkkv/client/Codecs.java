@@ -17,14 +17,39 @@ record Codecs<K, V>(Codec<K> ofKeys, Codec<V> ofValues) {
     return ofValues.encode(value);
   }
 
-  /** Refuses decimal text, whose range from 1 to 2 holds 10 and 100. */
-  byte[] bound(K key) {
-    if (Codec.LONG.equals(ofKeys)) {
-      throw new IllegalArgumentException(
-          "keys of Codec.LONG sort as text, 10 before 9, so they have no ranges of numbers: store"
-              + " them with Codec.ORDERED_LONG");
+  /** The stored bounds of a range. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Bounds(byte[] start, byte[] end) {
+    ScanOptions scan() {
+      return ScanOptions.range(start, end);
     }
-    return key(key);
+  }
+
+  /** Refuses a range that may hold other keys once it is encoded, as 1 to 2 holds 10 in text. */
+  Bounds bounds(K start, K end) {
+    return switch (FunctionCodec.orderOf(ofKeys)) {
+      case DECLARED -> new Bounds(key(start), key(end));
+      case OF_PARTS -> {
+        if (!PartsOrder.isKept(ofKeys, start, end)) {
+          throw unordered(
+              "the keys' codec does not store these bounds as unchanged parts of a Key",
+              "give Key.of a name, and then the key or its record's components as they are");
+        }
+        yield new Bounds(key(start), key(end));
+      }
+      case UNKNOWN ->
+          throw unordered(
+              "the keys' codec is not known to keep their order",
+              "store them with Codec.ORDERED_LONG or Codec.KEY.map");
+    };
+  }
+
+  private static IllegalArgumentException unordered(String cause, String remedy) {
+    return new IllegalArgumentException(
+        cause
+            + ", so the range might hold other keys, as text has 10 between 1 and 2: "
+            + remedy
+            + "; if the stored keys do sort as yours, declare that with the codec's ordered()");
   }
 
   static ScanOptions withValues(ScanOptions options) {

@@ -46,11 +46,8 @@ final class KeyPart {
     if (part instanceof String text) {
       return text(text, index);
     }
-    if (part instanceof Long
-        || part instanceof Integer
-        || part instanceof Short
-        || part instanceof Byte) {
-      return ESCAPE + integer(((Number) part).longValue());
+    if (part instanceof Number number && isInteger(number)) {
+      return ESCAPE + integer(number.longValue());
     }
     if (part instanceof Instant instant) {
       return "%t" + instant(instant);
@@ -67,6 +64,14 @@ final class KeyPart {
             + (part == null ? " is null" : " has the type " + part.getClass().getTypeName())
             + ": give a String, int, long, Instant, UUID or byte[]"
             + hint(part));
+  }
+
+  /** Whether a part is stored as a long. */
+  static boolean isInteger(Object part) {
+    return part instanceof Long
+        || part instanceof Integer
+        || part instanceof Short
+        || part instanceof Byte;
   }
 
   private static String hint(@Nullable Object part) {

@@ -65,18 +65,21 @@ public final class TypedClient<K, V> {
   }
 
   /**
-   * The keys from {@code start} (inclusive) to {@code end} (exclusive), in the order of their
-   * encoded forms. For numbers and times, use a codec that is built on {@link Codec#KEY}.
+   * The keys from {@code start} (inclusive) to {@code end} (exclusive). Their codec must keep their
+   * order. {@link Codec#BYTES}, {@link Codec#UTF8} and those that are {@link Codec#ordered} do. One
+   * that is built on {@link Codec#KEY} does if the stored bounds differ only in parts that are the
+   * key itself or components of its record, as with {@code Key.of("invoice", number)}.
    *
-   * @throws IllegalArgumentException for keys of {@link Codec#LONG}, which sort as text
+   * @throws IllegalArgumentException for any other codec, such as {@link Codec#LONG}
    */
   public ScanOptions range(K start, K end) {
-    return ScanOptions.range(codecs.bound(start), codecs.bound(end));
+    return codecs.bounds(start, end).scan();
   }
 
   /** Removes the keys of a {@link #range}. See {@link KvClient#deleteRange(byte[], byte[])}. */
   public void deleteRange(K start, K end) {
-    client.deleteRange(codecs.bound(start), codecs.bound(end));
+    Codecs.Bounds range = codecs.bounds(start, end);
+    client.deleteRange(range.start(), range.end());
   }
 
   /** See {@link KvClient#stream}. The scan must read values. */

@@ -41,6 +41,7 @@ public final class TypedTransaction<K, V> extends TypedReads<K, V> {
 
   /** Removes the keys of {@link TypedClient#range}. */
   public void deleteRange(K start, K end) {
-    run.deleteRange(codecs.bound(start), codecs.bound(end));
+    Codecs.Bounds range = codecs.bounds(start, end);
+    run.deleteRange(range.start(), range.end());
   }
 }

@@ -3,16 +3,25 @@ package io.silkkv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TypedClientTest {
   private record User(String name) {}
+
+  private record OrderId(long number) {}
+
+  private record Line(OrderId order, User user) {}
 
   private final FakeCluster cluster = new FakeCluster(1);
   private final KvClient client = cluster.client(() -> 0);
@@ -74,13 +83,86 @@ class TypedClientTest {
   }
 
   @Test
-  void numbersThatSortAsTextHaveNoRanges() {
-    TypedClient<Long, String> numbers = client.typed(Codec.LONG, Codec.UTF8);
-    numbers.put(10L, "v");
+  void aCodecThatMayChangeTheOrderHasNoRanges() {
+    Codec<Long> own =
+        new Codec<>() {
+          @Override
+          public byte[] encode(Long number) {
+            return Codec.LONG.encode(number);
+          }
 
-    assertThatThrownBy(() -> numbers.range(1L, 2L)).hasMessageContaining("ORDERED_LONG");
-    assertThatThrownBy(() -> numbers.deleteRange(1L, 2L)).hasMessageContaining("ORDERED_LONG");
-    assertThat(client.get("10")).isPresent();
+          @Override
+          public Long decode(byte[] bytes) {
+            return Codec.LONG.decode(bytes);
+          }
+        };
+    List.of(
+            Codec.LONG,
+            own,
+            Codec.of(own::encode, own::decode),
+            Codec.UTF8.<Long>map(
+                number -> "order/" + number, key -> Long.valueOf(key.substring(6))),
+            Codec.BYTES.map(own::encode, own::decode),
+            Codec.ORDERED_LONG.<Long>map(number -> -number, number -> -number),
+            Codec.ORDERED_LONG.ordered().map(Long::reverse, Long::reverse),
+            Codec.KEY.<Long>map(n -> Key.of("order", n.toString()), k -> Long.valueOf(k.text(1))),
+            Codec.KEY.<Long>map(n -> Key.of("order", n % 16, n), key -> key.number(2)),
+            Codec.KEY.<Long>map(n -> Key.of("order", n, "total"), key -> key.number(1)))
+        .forEach(codec -> {
+          assertHasNoRange(codec, 1L, 3L);
+          assertHasNoRange(codec, 16L, 160L);
+          assertHasNoRange(
+              codec.map(OrderId::number, OrderId::new), new OrderId(1), new OrderId(3));
+        });
+  }
+
+  private <K> void assertHasNoRange(Codec<K> codec, K start, K end) {
+    TypedClient<K, String> orders = client.typed(codec, Codec.UTF8);
+    orders.put(start, "paid");
+    List<ThrowingCallable> calls =
+        List.of(
+            () -> orders.range(start, end),
+            () -> orders.deleteRange(start, end),
+            () -> orders.async().range(start, end),
+            () -> orders.async().deleteRange(start, end).join(),
+            () ->
+                orders.transact(tx -> {
+                  tx.deleteRange(start, end);
+                  return true;
+                }));
+    for (ThrowingCallable call : calls) {
+      assertThatThrownBy(call)
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("ordered()");
+    }
+    assertThat(orders.get(start)).isPresent();
+  }
+
+  @Test
+  void aCodecThatKeepsTheOrderHasRanges() {
+    assertHasRanges(Codec.ORDERED_LONG.map(OrderId::number, OrderId::new), OrderId::new);
+    assertHasRanges(Codec.KEY.map(n -> Key.of("invoice", n), key -> (int) key.number(1)), n -> n);
+    assertHasRanges(Codec.KEY, n -> Key.of("day", Instant.ofEpochSecond(n), new byte[] {7}));
+    assertHasRanges(
+        Codec.KEY.map(
+            line -> Key.of("user", line.user().name(), "order", line.order().number()),
+            key -> new Line(new OrderId(key.number(3)), new User(key.text(1)))),
+        n -> new Line(new OrderId(n), ada));
+    assertHasRanges(Codec.UTF8, n -> "text/" + (1000 + n));
+    assertHasRanges(Codec.BYTES, n -> new byte[] {-1, (byte) n});
+    assertHasRanges(
+        Codec.ORDERED_LONG.map(LocalDate::toEpochDay, LocalDate::ofEpochDay).ordered(),
+        LocalDate::ofEpochDay);
+  }
+
+  private <K> void assertHasRanges(Codec<K> codec, IntFunction<K> key) {
+    TypedClient<K, Long> typed = client.typed(codec, Codec.LONG);
+    IntStream.of(1, 2, 3, 10, 20, 200).forEach(n -> typed.put(key.apply(n), (long) n));
+
+    typed.deleteRange(key.apply(1), key.apply(3));
+
+    assertThat(typed.stream(typed.range(key.apply(0), key.apply(200))).map(TypedEntry::value))
+        .containsExactly(3L, 10L, 20L);
   }
 
   @Test

@@ -82,10 +82,28 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
     return message.replaceAll("\"[^\"]*\"", "\"...\"");
   }
 
-  /** The lock with a name, which is the key's {@code toString()}. */
+  /**
+   * The lock with a name, which is the key's {@code toString()}.
+   *
+   * @throws IllegalArgumentException if the key inherits that method from {@code Object}, as an
+   *     array does
+   */
   @Override
   public Lock obtain(Object lockKey) {
-    return new NamedLock(lockKey.toString());
+    return new NamedLock(nameOf(lockKey));
+  }
+
+  /** The text of {@code Object.toString} differs among instances, which would all get the lock. */
+  private static String nameOf(Object lockKey) {
+    String name = lockKey.toString();
+    if (name.equals(lockKey.getClass().getName() + "@" + Integer.toHexString(lockKey.hashCode()))) {
+      throw new IllegalArgumentException(
+          "a "
+              + lockKey.getClass().getTypeName()
+              + " cannot name a lock, because its toString() does not show its content: give a"
+              + " String");
+    }
+    return name;
   }
 
   /**
@@ -95,7 +113,7 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
    *     another thread holds, such as that of a leader election
    */
   public Optional<KvLock> held(Object lockKey) {
-    String name = lockKey.toString();
+    String name = nameOf(lockKey);
     Hold own = holds.get(new Owner(name, Thread.currentThread()));
     return own != null
         ? Optional.of(own.lock)

@@ -50,6 +50,18 @@ class LockRegistryTest {
   }
 
   @Test
+  void aKeyWhoseTextDiffersAmongInstancesNamesNoLock(KvClient client) {
+    SilkKvLockRegistry registry = registry(client);
+
+    assertThatThrownBy(() -> registry.obtain(new byte[] {7})).hasMessageContaining("byte[]");
+    assertThatThrownBy(() -> registry.held(new Object())).hasMessageContaining("give a String");
+    Lock lock = registry.obtain(7L);
+    lock.lock();
+    assertThat(registry.held("7")).isPresent();
+    lock.unlock();
+  }
+
+  @Test
   void aLostLockIsReportedAndCanBeTakenAgainWithAHigherToken(KvClient client) {
     SilkKvLockRegistry registry = registry(client);
     Lock lock = registry.obtain("lost");

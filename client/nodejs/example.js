@@ -1,10 +1,10 @@
 // node example.js [HOST:PORT,...]
-import { Batch, SilkKv, bytes } from './silkkv.js';
+import { Batch, SilkKv } from './silkkv.js';
 
 const endpoints = (process.argv[2] ?? '127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420').split(',');
 
 using kv = new SilkKv(endpoints);
-const watch = kv.watch({ key: bytes('account/bob') });
+const watch = kv.watch({ key: 'account/bob' });
 await watch.next(); // It is open now.
 
 await kv.put('account/ada', '100');

@@ -1,10 +1,12 @@
 // A small SilkKV client over plain gRPC. Any node accepts its calls and forwards them to the leader,
-// so it needs no shard map. It moves on to the next node when one fails.
+// so it needs no shard map. It moves on to the next node when one fails. silkkv.d.ts describes the calls.
+// Each checks and copies its arguments before it first waits.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import grpc from '@grpc/grpc-js';
 import protoLoader from '@grpc/proto-loader';
+import { Messages, binary, flag, integer, list, noMore, options, wrongType } from './arguments.js';
 
 export const { v1 } = grpc.loadPackageDefinition(
   protoLoader.loadSync(['silkkv/v1/kv.proto', 'silkkv/v1/watch.proto'], {
@@ -13,6 +15,8 @@ export const { v1 } = grpc.loadPackageDefinition(
     enums: String,
     defaults: true,
   })).silkkv;
+
+const messages = new Messages(v1);
 
 const ATTEMPT_MILLIS = 2_000;
 const SILENCE_MILLIS = 5_000;
@@ -23,64 +27,90 @@ const RESUMED_REASONS = new Set([
   'UNAVAILABLE', 'OVERLOADED', 'SHUTTING_DOWN', 'NO_LEADER', 'DEADLINE_EXCEEDED', 'RATE_LIMITED', 'INTERNAL',
 ]);
 
-// gRPC would read a string as base64.
-export const bytes = (text) => Buffer.from(text);
+export const bytes = (text) => binary('text', text);
 
-/** Conditions and changes for `commit`. A TTL is in milliseconds. */
+// A node checks that a TTL is from 1 ms to 100 years.
+const ttl = (millis) => `${integer('ttlMillis', millis)}`;
+const pair = (key, value) => ({ key: binary('key', key), value: binary('value', value) });
+
+/** The request that a batch is now. Later calls of the batch do not change it. */
+let requestOf;
+
 export class Batch {
-  conditions = [];
-  mutations = [];
+  #conditions = [];
+  #mutations = [];
 
-  /** The version is that of `put`, `entry` or `scan`. */
-  ifVersion(key, version) {
-    return this.#require(key, { versionEquals: `${BigInt(version)}` });
+  static {
+    requestOf = (batch) => {
+      if (!(batch instanceof Batch)) throw wrongType('batch', batch, 'a Batch');
+      return { conditions: [...batch.#conditions], mutations: [...batch.#mutations] };
+    };
   }
 
-  ifValue(key, value) {
-    return this.#require(key, { valueEquals: bytes(value) });
+  constructor(...extra) {
+    noMore('new Batch()', extra);
   }
 
-  ifAbsent(key) {
+  ifVersion(key, version, ...extra) {
+    noMore('ifVersion(key, version)', extra);
+    return this.#require(key, { versionEquals: `${integer('version', version, { signed: false })}` });
+  }
+
+  ifValue(key, value, ...extra) {
+    noMore('ifValue(key, value)', extra);
+    return this.#require(key, { valueEquals: binary('value', value) });
+  }
+
+  ifAbsent(key, ...extra) {
+    noMore('ifAbsent(key)', extra);
     return this.#require(key, { absent: true });
   }
 
-  ifPresent(key) {
+  ifPresent(key, ...extra) {
+    noMore('ifPresent(key)', extra);
     return this.#require(key, { present: true });
   }
 
-  /** Without a TTL, the key stays for ever. */
-  put(key, value, ttlMillis) {
-    const pair = { key: bytes(key), value: bytes(value) };
-    return this.#change(ttlMillis === undefined ? { put: pair } : { expiringPut: { ...pair, ttlMillis } });
+  put(key, value, ttlMillis, ...extra) {
+    noMore('put(key, value, ttlMillis)', extra);
+    const put = pair(key, value);
+    return this.#change(ttlMillis === undefined ? { put } : { expiringPut: { ...put, ttlMillis: ttl(ttlMillis) } });
   }
 
-  delete(key) {
-    return this.#change({ delete: { key: bytes(key) } });
+  putKeepingTtl(key, value, ...extra) {
+    noMore('putKeepingTtl(key, value)', extra);
+    return this.#change({ putKeepingTtl: pair(key, value) });
   }
 
-  /** An empty prefix is refused. */
-  deletePrefix(prefix) {
-    return this.#change({ deleteRange: { start: bytes(prefix), end: endOfPrefix(bytes(prefix)) } });
+  delete(key, ...extra) {
+    noMore('delete(key)', extra);
+    return this.#change({ delete: { key: binary('key', key) } });
   }
 
-  touch(key, ttlMillis) {
-    return this.#change({ touch: { key: bytes(key), ttlMillis } });
+  deletePrefix(prefix, ...extra) {
+    noMore('deletePrefix(prefix)', extra);
+    const start = binary('prefix', prefix);
+    return this.#change({ deleteRange: { start, end: endOfPrefix(start) } });
   }
 
-  /** An absent key counts as 0, and only such a key gets the TTL. */
-  increment(key, delta = 1, ttlMillis) {
-    const exact = BigInt(delta);
-    if (BigInt.asIntN(64, exact) !== exact) throw new RangeError(`the delta ${delta} does not fit 64 bits`);
-    return this.#change({ increment: { key: bytes(key), delta: `${exact}`, ttlMillis } });
+  touch(key, ttlMillis, ...extra) {
+    noMore('touch(key, ttlMillis)', extra);
+    return this.#change({ touch: { key: binary('key', key), ttlMillis: ttl(ttlMillis) } });
+  }
+
+  increment(key, delta = 1, ttlMillis, ...extra) {
+    noMore('increment(key, delta, ttlMillis)', extra);
+    const increment = { key: binary('key', key), delta: `${integer('delta', delta)}` };
+    return this.#change({ increment: ttlMillis === undefined ? increment : { ...increment, ttlMillis: ttl(ttlMillis) } });
   }
 
   #require(key, condition) {
-    this.conditions.push({ key: bytes(key), ...condition });
+    this.#conditions.push({ key: binary('key', key), ...condition });
     return this;
   }
 
   #change(mutation) {
-    this.mutations.push(mutation);
+    this.#mutations.push(mutation);
     return this;
   }
 }
@@ -92,55 +122,57 @@ export class SilkKv {
   #clientId = randomBytes(16);
   #sequence = 0;
 
-  /** The deadline limits the retries of a call, and how long a watch may be without a node. */
-  constructor(endpoints, { credentials = grpc.credentials.createInsecure(), deadlineMillis = 30_000 } = {}) {
-    const options = { 'grpc.max_receive_message_length': 32 << 20, 'grpc.max_reconnect_backoff_ms': 1_000 };
-    this.#nodes = endpoints.map((endpoint) => ({
-      kv: new v1.Kv(endpoint, credentials, options),
-      watch: new v1.Watch(endpoint, credentials, options),
+  constructor(endpoints, settings = {}, ...extra) {
+    noMore('new SilkKv(endpoints, options)', extra);
+    const addresses = list('endpoints', endpoints, address);
+    if (addresses.length === 0) throw new RangeError('endpoints is empty: name at least one node, as HOST:PORT');
+    const { credentials = grpc.credentials.createInsecure(), deadlineMillis = 30_000 } =
+      options('SilkKv', settings, ['credentials', 'deadlineMillis']);
+    if (typeof deadlineMillis !== 'number') throw wrongType('deadlineMillis', deadlineMillis, 'a number');
+    if (!(deadlineMillis >= 0)) throw new RangeError(`deadlineMillis must be 0 or more, but is ${deadlineMillis}`);
+    const channel = { 'grpc.max_receive_message_length': 32 << 20, 'grpc.max_reconnect_backoff_ms': 1_000 };
+    this.#nodes = addresses.map((endpoint) => ({
+      kv: new v1.Kv(endpoint, credentials, channel),
+      watch: new v1.Watch(endpoint, credentials, channel),
     }));
     this.#deadlineMillis = deadlineMillis;
   }
 
-  /** The value as a Buffer, or undefined. */
-  async get(key) {
+  async get(key, ...extra) {
+    noMore('get(key)', extra);
     return (await this.entry(key))?.value;
   }
 
-  /** `{key, value, version, ttlMillis}`, or undefined. A key without a TTL has no `ttlMillis`. */
-  async entry(key) {
-    const response = await this.#call('Get', { key: bytes(key) });
-    return response.found ? entryOf({ ...response, key: bytes(key) }) : undefined;
+  async entry(key, ...extra) {
+    noMore('entry(key)', extra);
+    const request = { key: binary('key', key) };
+    const response = await this.#call('Get', request);
+    return response.found ? entryOf({ ...response, ...request }) : undefined;
   }
 
-  /** Returns the key's new version. */
-  async put(key, value, ttlMillis) {
-    return (await this.write(new Batch().put(key, value, ttlMillis))).version;
+  async put(...args) {
+    return (await this.#write(requestOf(new Batch().put(...args)))).version;
   }
 
-  async delete(key) {
-    await this.write(new Batch().delete(key));
+  async delete(...args) {
+    await this.#write(requestOf(new Batch().delete(...args)));
   }
 
-  /** Gives a key a new TTL. Returns whether the key exists. */
-  async touch(key, ttlMillis) {
-    return (await this.write(new Batch().ifPresent(key).touch(key, ttlMillis))).applied;
+  async touch(key, ...rest) {
+    return (await this.#write(requestOf(new Batch().ifPresent(key).touch(key, ...rest)))).applied;
   }
 
-  /** Returns the sum, as a BigInt. */
-  async increment(key, delta, ttlMillis) {
-    return BigInt((await this.write(new Batch().increment(key, delta, ttlMillis))).counters[0]);
+  async increment(...args) {
+    return BigInt((await this.#write(requestOf(new Batch().increment(...args)))).counters[0]);
   }
 
-  /**
-   * Applies all changes of a Batch if all its conditions hold, and else none. Returns
-   * `{applied, failedCondition, versions, counters}`, with an index, strings and BigInts.
-   */
-  async commit(batch) {
-    const { applied, failedCondition, version, versions, counters } = await this.#write('Commit', batch);
+  async commit(batch, ...extra) {
+    noMore('commit(batch)', extra);
+    const request = requestOf(batch);
+    const { applied, failedCondition, version, versions, counters } = await this.#write(request);
     if (!applied) return { applied, failedCondition, versions: [], counters: [] };
-    const single = versions.length === 0 && batch.mutations.length === 1;
-    const [only] = batch.mutations;
+    const single = versions.length === 0 && request.mutations.length === 1;
+    const [only] = request.mutations;
     return {
       applied,
       versions: single ? [only.delete || only.deleteRange ? '0' : version] : versions,
@@ -148,17 +180,18 @@ export class SilkKv {
     };
   }
 
-  /**
-   * Yields entries in the order of their keys, each once, also when nodes fail. Each of `prefix`,
-   * `start`, `end` (exclusive) and `after` narrows the range. `after` is the last key of the page before.
-   */
-  async *scan({ prefix, start, end, after, reverse = false, limit = Infinity, keysOnly = false, ...unknown } = {}) {
-    if (Object.keys(unknown).length > 0) throw new TypeError(`scan has no option ${Object.keys(unknown)}`);
-    const range = new Range();
-    if (prefix !== undefined) range.narrow(bytes(prefix), endOfPrefix(bytes(prefix)));
-    if (start !== undefined) range.narrow(bytes(start));
-    if (end !== undefined) range.narrow(undefined, bytes(end));
-    if (after !== undefined) range.resumeAt(reverse ? bytes(after) : Buffer.concat([bytes(after), Buffer.of(0)]), reverse);
+  scan(given = {}, ...extra) {
+    return failingAtFirstStep(() => {
+      noMore('scan(options)', extra);
+      const { reverse = false, limit = Infinity, keysOnly = false, ...bounds } =
+        options('scan', given, ['prefix', 'start', 'end', 'after', 'reverse', 'limit', 'keysOnly']);
+      const flags = { reverse: flag('reverse', reverse), keysOnly: flag('keysOnly', keysOnly) };
+      const most = limit === Infinity ? limit : Number(integer('limit', limit, { bits: 53, signed: false }));
+      return this.#scan(Range.of(bounds, reverse), most, flags);
+    });
+  }
+
+  async *#scan(range, limit, { reverse, keysOnly }) {
     let left = limit;
     let retry = null;
     while (left > 0 && !range.isEmpty()) {
@@ -182,35 +215,44 @@ export class SilkKv {
     }
   }
 
-  /** A WriteRequest, which is atomic wherever its keys lie. After an error it may have been applied, but not twice. */
-  write(request) {
-    return this.#write('Write', request);
+  async write(request, ...extra) {
+    noMore('write(request)', extra);
+    const own = options('write', request, ['conditions', 'mutations', 'skipVersions']);
+    return this.#write(messages.check('request', own, 'WriteRequest'));
   }
 
-  /**
-   * Sets keys to the values that `change` computes from their present ones; null deletes a key.
-   * If another client changes one of them meanwhile, `change` runs again.
-   */
-  async transact(keys, change) {
+  async transact(keys, change, ...extra) {
+    noMore('transact(keys, change)', extra);
+    const request = { keys: distinctKeys(keys) };
+    if (typeof change !== 'function') throw wrongType('change', change, 'a function');
     const retry = new Retry(this.#deadlineMillis);
     for (;;) {
-      const { values } = await this.#call('SnapshotGet', { keys: keys.map(bytes) });
+      const { values } = await this.#call('SnapshotGet', request);
       const changed = await change(values.map(({ found, value }) => (found ? value : undefined)));
+      const next = newValues(changed, values.length);
       const batch = new Batch();
-      values.forEach(({ found, version }, i) => (found ? batch.ifVersion(keys[i], version) : batch.ifAbsent(keys[i])));
-      keys.forEach((key, i) => (changed[i] === null ? batch.delete(key) : batch.put(key, changed[i])));
-      const { applied } = await this.#write('Commit', { ...batch, skipVersions: true });
+      request.keys.forEach((key, i) => {
+        if (values[i].found) batch.ifVersion(key, values[i].version);
+        else batch.ifAbsent(key);
+        if (next[i] === null) batch.delete(key);
+        else batch.putKeepingTtl(key, next[i]);
+      });
+      const { applied } = await this.#write({ ...requestOf(batch), skipVersions: true });
       if (applied) return changed;
-      await retry.pause(new Error(`other clients keep changing ${keys}`));
+      await retry.pause(new Error(`other clients keep changing ${request.keys}`));
     }
   }
 
-  /**
-   * Yields `{changes, cursor}` without gaps or repeats, also when nodes fail. Start with
-   * `{key, prefix}`, or with a cursor that it has yielded. The first event has no changes, and tells
-   * that the watch is open.
-   */
-  async *watch(cursor) {
+  watch(start, ...extra) {
+    return failingAtFirstStep(() => {
+      noMore('watch(options)', extra);
+      const cursor = messages.check('watch', start, 'WatchCursor');
+      if (!cursor.key) throw new TypeError("watch needs a key: for all keys, give { key: '', prefix: true }");
+      return this.#watch(cursor);
+    });
+  }
+
+  async *#watch(cursor) {
     let retry = null;
     for (;;) {
       const node = this.#current;
@@ -235,7 +277,6 @@ export class SilkKv {
     }
   }
 
-  /** End your watches first. */
   close() {
     this.#nodes.forEach(({ kv, watch }) => [kv, watch].forEach((stub) => stub.close()));
   }
@@ -246,9 +287,9 @@ export class SilkKv {
 
   // A shard answers a repeated sequence with its first outcome. Acknowledging takes a session for each
   // shard. Without it, a shard keeps the last 1,024 outcomes, so have fewer writes in flight.
-  #write(method, request) {
+  #write(request) {
     const session = { clientId: this.#clientId, sequence: ++this.#sequence, acknowledgedBelow: 1 };
-    return this.#call(method, { ...request, session });
+    return this.#call('Write', { ...request, session });
   }
 
   // Each attempt sends the same request, with the same session.
@@ -273,6 +314,48 @@ export class SilkKv {
   }
 }
 
+function address(name, endpoint) {
+  if (typeof endpoint !== 'string') throw wrongType(name, endpoint, 'a string');
+  // Without a port, gRPC would take 443.
+  if (!/^[^\s,]+:\d+$/.test(endpoint)) throw new TypeError(`${name} must be one HOST:PORT, but is '${endpoint}'`);
+  return endpoint;
+}
+
+// Of two results for one key only the last would count, so a transfer to oneself would make money.
+function distinctKeys(keys) {
+  const copies = list('keys', keys, binary);
+  if (copies.length === 0) throw new RangeError('keys is empty: give the keys that the transaction reads and writes');
+  const seen = new Set();
+  copies.forEach((key, i) => {
+    if (seen.add(key.toString('latin1')).size <= i) throw new RangeError(`keys[${i}] repeats an earlier key: give each once`);
+  });
+  return copies;
+}
+
+/** What the function of a transaction has returned, as a Buffer or null for each key. */
+function newValues(result, count) {
+  const values = list("the function's result", result, (name, value) => {
+    if (value === undefined) throw wrongType(name, value, 'a value, or null for a key that is to be absent');
+    return value === null ? null : binary(name, value);
+  });
+  if (values.length !== count) {
+    throw new TypeError(`the function's result must have one value for each key, so ${count}, but has ${values.length}`);
+  }
+  return values;
+}
+
+// A generator would read its arguments only at its first step, when they may have changed. So `open` runs
+// at once. Its error waits for that step, where the caller expects all errors.
+function failingAtFirstStep(open) {
+  try {
+    return open();
+  } catch (error) {
+    return (async function* () {
+      throw error;
+    })();
+  }
+}
+
 /** Exponential backoff with jitter, up to a deadline. */
 class Retry {
   #end;
@@ -293,6 +376,21 @@ class Retry {
 class Range {
   start = Buffer.alloc(0);
   end;
+
+  static of({ prefix, start, end, after }, reverse) {
+    const range = new Range();
+    if (prefix !== undefined) {
+      const first = binary('prefix', prefix);
+      range.narrow(first, endOfPrefix(first));
+    }
+    if (start !== undefined) range.narrow(binary('start', start));
+    if (end !== undefined) range.narrow(undefined, binary('end', end));
+    if (after !== undefined) {
+      const last = binary('after', after);
+      range.resumeAt(reverse ? last : Buffer.concat([last, Buffer.of(0)]), reverse);
+    }
+    return range;
+  }
 
   narrow(start, end) {
     if (start?.compare(this.start) > 0) this.start = start;

@@ -37,7 +37,7 @@
       <directory>../client/nodejs</directory>
       <outputDirectory>share/nodejs</outputDirectory>
       <excludes>
-        <exclude>node_modules/**</exclude>
+        <exclude>**/node_modules/**</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -330,12 +330,32 @@ final class WriteOrder {
               if (failure instanceof KvException.DeadlineExceeded) {
                 expireWaiters(place, fence);
                 wake(place);
+              } else if (failure != null && !wouldRefuseTheWrite(failure)) {
+                failWaiters(place, failure);
               } else if (doubts.contains(place)) {
-                // A session that has expired refuses the write too. Other refusals would stay.
                 remove(place);
               }
             });
     calls.begin(fence);
+  }
+
+  /**
+   * A write has the session and the key of its fence, but may have passed other checks long ago.
+   */
+  private static boolean wouldRefuseTheWrite(Throwable failure) {
+    return failure instanceof KvException.SessionExpired
+        || failure instanceof KvException.InvalidRequest;
+  }
+
+  /** The doubt stays, and the next write that it holds up tries another fence. */
+  private void failWaiters(Place place, Throwable failure) {
+    for (Place waiter : List.copyOf(place.waiters)) {
+      WriteOperation<?> write = waiter.write;
+      if (write != null) {
+        calls.finish(write, () -> write.future().completeExceptionally(failure));
+      }
+    }
+    place.waiters.clear();
   }
 
   private void expireWaiters(Place place, FenceOperation fence) {

@@ -8,6 +8,7 @@ import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -207,6 +208,28 @@ class KvClientOrderTest {
     client.put("a", "new");
     cluster.execute(cluster.node("n1"), delayed.join());
 
+    assertThat(client.get("a").orElseThrow().valueText()).isEqualTo("new");
+  }
+
+  @Test
+  void aWriteFailsWhileTheFenceBeforeItIsDenied() {
+    CompletableFuture<StreamCall> delayed = new CompletableFuture<>();
+    cluster.script((node, call) -> delayed.complete(call) ? FakeCluster.NO_REPLY : null);
+    var first = client.async().put("a", "old");
+    delayed.join();
+    nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+    assertThatThrownBy(first::join).hasCauseInstanceOf(KvException.DeadlineExceeded.class);
+    StreamReply.Builder denial =
+        StreamReply.newBuilder().setError(KvErrors.refused(Reason.PERMISSION_DENIED, "needs read"));
+    cluster.script((node, call) -> call.getWrite().getConditionsCount() > 0 ? denial : null);
+
+    assertThatThrownBy(() -> client.put("a", "new"))
+        .isInstanceOfSatisfying(
+            KvException.AccessDenied.class, e -> assertThat(e.maybeApplied()).isFalse());
+
+    cluster.script((node, call) -> null);
+    client.put("a", "new");
+    cluster.execute(cluster.node("n1"), delayed.join());
     assertThat(client.get("a").orElseThrow().valueText()).isEqualTo("new");
   }
 

@@ -9,13 +9,18 @@ import io.silkkv.router.LoggedKeys;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.Recording;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Takes keys out for users who may monitor but not read, and conceals them for bundles. */
 public final class KeyMask {
-  /** Keys stand in quotes and may hold quotes: so all from the first quote to the last goes. */
-  private static final Pattern QUOTED = Pattern.compile("\"(.*\"|.*)", Pattern.DOTALL);
+  /**
+   * Keys stand in quotes and may hold quotes: so all from the first quote to the last goes, with
+   * the size of a long key.
+   */
+  private static final Pattern QUOTED =
+      Pattern.compile("\"(.*\"( \\(\\d+ bytes\\))?|.*)", Pattern.DOTALL);
 
   private static final Set<String> HIDDEN =
       Set.of(
@@ -25,6 +30,12 @@ public final class KeyMask {
           "silkkv.v1.Recording.keys_shown");
 
   private KeyMask() {}
+
+  /** What {@link #mask(String)} takes out of a text. */
+  static String quoted(String text) {
+    Matcher found = QUOTED.matcher(text);
+    return found.find() ? found.group() : "";
+  }
 
   public static String mask(String text) {
     return QUOTED.matcher(text).replaceFirst("\"…\"");

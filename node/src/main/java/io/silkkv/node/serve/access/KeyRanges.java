@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The keys that start with any of some prefixes. Immutable. */
 final class KeyRanges {
@@ -30,6 +31,22 @@ final class KeyRanges {
 
   boolean isEmpty() {
     return ranges.isEmpty();
+  }
+
+  /** The starts and ends of its ranges. */
+  List<ByteString> edges() {
+    return Stream.concat(ranges.keySet().stream(), ranges.values().stream()).toList();
+  }
+
+  /** The key if it has it, else its next key, else the start of its last range, if any. */
+  ByteString nearest(ByteString key) {
+    ByteString next = contains(key) || isEmpty() ? key : ranges.higherKey(key);
+    return next == null ? ranges.lastKey() : next;
+  }
+
+  boolean covers(KeyRanges other) {
+    return other.ranges.entrySet().stream()
+        .allMatch(each -> covers(each.getKey(), each.getValue()));
   }
 
   boolean contains(ByteString key) {

@@ -109,11 +109,14 @@ public final class Principal {
     return isNode() || (identity.policy().confirmed() && allowed);
   }
 
-  /** Whether it may read or write some key, and so needs the shards' boundaries to route calls. */
-  boolean routes() {
+  /** What keeps other keys from it; null if it may read all. */
+  public @Nullable Confinement confinement() {
     Identity identity = identity();
+    if (isNode() || isUnrestricted(identity)) {
+      return null;
+    }
     User user = validUser(identity);
-    return isNode() || isUnrestricted(identity) || (user != null && user.hasKeys());
+    return user == null ? Confinement.NO_KEYS : user.confinement();
   }
 
   /** The id that a user's session has in the log. No other user can choose one that leads to it. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A user with what its roles allow.
  *
+ * @param confinement null if it may read all keys
  * @param limiters of those roles that have limits
  */
 record User(
@@ -27,6 +28,7 @@ record User(
     List<PrefixGrant> grants,
     KeyRanges readable,
     KeyRanges writable,
+    @Nullable Confinement confinement,
     List<RoleRateLimiter> limiters) {
   static final String ADMIN = "admin";
   static final String MONITOR = "monitor";
@@ -46,12 +48,16 @@ record User(
                 .filter(rules::containsRoles)
                 .flatMap(role -> rules.getRolesOrThrow(role).getGrantsList().stream())
                 .toList();
+    KeyRanges readable = ranges(grants, PrefixGrant::getRead);
+    KeyRanges writable = ranges(grants, PrefixGrant::getWrite);
+    boolean readsAll = readable.covers(ByteString.EMPTY, ByteString.EMPTY);
     return new User(
         name,
         roles,
         grants,
-        ranges(grants, PrefixGrant::getRead),
-        ranges(grants, PrefixGrant::getWrite),
+        readable,
+        writable,
+        readsAll ? null : new Confinement(readable, writable),
         roles.stream().map(limited::get).filter(Objects::nonNull).toList());
   }
 
@@ -70,7 +76,7 @@ record User(
   }
 
   /** Whether it may read or write any. */
-  boolean hasKeys() {
+  private boolean hasKeys() {
     return !readable.isEmpty() || !writable.isEmpty();
   }
 
@@ -116,7 +122,9 @@ record User(
     if (lacking == null) {
       lacking = first(write.getMutationsList(), this::toApply);
     }
-    return lacking != null ? lacking : first(write.getConditionsList(), this::toTest);
+    return lacking != null || Confinement.isFence(write)
+        ? lacking
+        : first(write.getConditionsList(), this::toTest);
   }
 
   private @Nullable String toTest(Condition condition) {
@@ -135,15 +143,15 @@ record User(
           toClear(mutation.getDeleteRange().getStart(), mutation.getDeleteRange().getEnd());
       case EXPIRING_PUT -> toChange(mutation.getExpiringPut().getKey());
       case PUT_KEEPING_TTL -> toChange(mutation.getPutKeepingTtl().getKey());
-      case TOUCH -> toChange(mutation.getTouch().getKey());
-      case INCREMENT -> toIncrement(mutation.getIncrement().getKey());
+      case TOUCH -> toUpdate(mutation.getTouch().getKey(), "a touch");
+      case INCREMENT -> toUpdate(mutation.getIncrement().getKey(), "an increment");
       case KIND_NOT_SET -> null;
     };
   }
 
-  private @Nullable String toIncrement(ByteString key) {
+  private @Nullable String toUpdate(ByteString key, String reader) {
     String lacking = toRead(key);
-    return lacking == null ? toChange(key) : lacking + ", because an increment reads it";
+    return lacking == null ? toChange(key) : lacking + ", because " + reader + " reads it";
   }
 
   private @Nullable String toChange(ByteString key) {

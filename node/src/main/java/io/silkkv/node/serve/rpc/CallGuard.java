@@ -1,26 +1,33 @@
 package io.silkkv.node.serve.rpc;
 
 import io.silkkv.node.net.admission.Priority;
+import io.silkkv.node.serve.access.Confinement;
 import io.silkkv.node.serve.access.Principal;
 import io.silkkv.node.serve.pin.PinnedViews;
 import io.silkkv.node.serve.rpc.call.StreamCalls;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.Session;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the calls that arrive from one caller, counts them against the limits of its roles, and
- * binds their sessions and views to its user. What a node forwards was checked and bound where it
- * arrived. Thread-safe.
+ * binds their sessions and views to its user. Their errors lose the keys that it may not see. What
+ * a node forwards was checked and bound where it arrived. Thread-safe.
  *
  * @param caller null in a server without access control
  */
-record CallGuard(@Nullable Principal caller, PinnedViews views) {
+record CallGuard(
+    @Nullable Principal caller, PinnedViews views, Supplier<ShardMap> map, Limits limits) {
   /** Why a call, as it arrived, is not served; null when it is. */
   @Nullable ErrorDetail refusal(StreamCall call) {
     if (caller == null) {
@@ -50,6 +57,24 @@ record CallGuard(@Nullable Principal caller, PinnedViews views) {
         : null;
   }
 
+  /** A call's error as its caller may see it. */
+  ErrorDetail masked(ErrorDetail error, StreamCall call) {
+    Confinement confinement = caller == null ? null : caller.confinement();
+    return confinement == null ? error : confinement.masked(error, call, map.get());
+  }
+
+  /**
+   * Whether a call was refused although it knows its shard's epoch. Its user's map then has
+   * placeholders from before a grant, and the client will not replace that version of the map.
+   */
+  boolean followedAPlaceholder(RequestHeader header, ErrorDetail error) {
+    if (error.getReason() != Reason.STALE_EPOCH || caller == null || caller.name().isEmpty()) {
+      return false;
+    }
+    Shard named = map.get().byId(header.getShardId());
+    return named != null && named.epoch().toProto().equals(header.getEpoch());
+  }
+
   /** Counts a reply against the limits of the caller's roles. */
   void charge(StreamReply reply) {
     if (caller != null && !reply.hasError()) {
@@ -72,7 +97,7 @@ record CallGuard(@Nullable Principal caller, PinnedViews views) {
         : bound;
   }
 
-  private static StreamCall bind(StreamCall call, String user) {
+  private StreamCall bind(StreamCall call, String user) {
     return switch (call.getCallCase()) {
       case WRITE -> call.toBuilder().setWrite(bind(call.getWrite(), user)).build();
       case COMMIT -> call.toBuilder().setCommit(bind(call.getCommit(), user)).build();
@@ -82,7 +107,7 @@ record CallGuard(@Nullable Principal caller, PinnedViews views) {
     };
   }
 
-  private static WriteRequest.Builder bind(WriteRequest write, String user) {
+  private WriteRequest.Builder bind(WriteRequest write, String user) {
     WriteRequest.Builder bound = write.toBuilder();
     if (write.hasSession()) {
       Session session = write.getSession();
@@ -93,6 +118,10 @@ record CallGuard(@Nullable Principal caller, PinnedViews views) {
       CloseSession close = write.getCloseSession();
       bound.setCloseSession(
           close.toBuilder().setClientId(Principal.sessionId(user, close.getClientId())));
+    }
+    Confinement confinement = caller == null ? null : caller.confinement();
+    if (confinement != null) {
+      confinement.confine(bound, write, map.get(), limits);
     }
     return bound;
   }

@@ -153,7 +153,7 @@ final class KvService extends KvGrpc.KvImplBase {
   }
 
   private CallGuard guard() {
-    return new CallGuard(Principal.current(), views);
+    return new CallGuard(Principal.current(), views, path::map, options.limits());
   }
 
   private ReplyMemory replies() {

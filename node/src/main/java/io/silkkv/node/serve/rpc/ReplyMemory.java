@@ -27,6 +27,9 @@ record ReplyMemory(Account account, Executor loop, CallCounters counters, CallGu
    */
   Reserved reserve(PendingCall call, StreamReply.Builder answer) {
     Account.Reservation memory = account.open();
+    if (answer.hasError()) {
+      answer.setError(guard.masked(answer.getError(), call.call()));
+    }
     StreamReply reply = answer.build();
     long bytes = Footprint.of(reply);
     if (bytes <= Footprint.SMALL_REPLY_BYTES

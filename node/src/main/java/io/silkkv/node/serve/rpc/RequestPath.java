@@ -18,6 +18,7 @@ import io.silkkv.node.serve.rpc.read.ScanPath;
 import io.silkkv.node.serve.rpc.view.ViewPath;
 import io.silkkv.node.serve.rpc.view.WriteHolds;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ErrorDetail;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -117,6 +118,10 @@ final class RequestPath {
     } else {
       call.fail(refusal);
     }
+  }
+
+  ShardMap map() {
+    return maps.map();
   }
 
   /** The node that the replica here follows; null if there is none. */

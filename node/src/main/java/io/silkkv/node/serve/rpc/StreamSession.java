@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,9 @@ final class StreamSession
 
   /** The most early refusals in one message. They stay well within {@link Limits#PACKED_BYTES}. */
   private static final int REFUSALS_PER_MESSAGE = 4096;
+
+  /** Between two errors with all shards, which may take a MiB. Clients load maps no more often. */
+  private static final long ALL_SHARDS_NANOS = 100_000_000L;
 
   private final RequestPath path;
   private final CallClock clock;
@@ -87,6 +91,8 @@ final class StreamSession
   /** The client will send nothing more. */
   private volatile boolean halfClosed;
 
+  private final AtomicLong sentAllShardsNanos;
+
   /** Once it is cancelled, nothing more may be sent, and nobody waits for the calls. */
   private final Cancellable stream = new Cancellable(null);
 
@@ -107,6 +113,7 @@ final class StreamSession
     this.counters = counters;
     this.inbound = InboundCall.current();
     this.keptAliveNanos = clock.nanoTime().getAsLong() - PendingCall.KEEPALIVE_NANOS;
+    this.sentAllShardsNanos = new AtomicLong(clock.nanoTime().getAsLong() - ALL_SHARDS_NANOS);
     this.callsPerStream = options.callsPerStream();
     this.outboundBytes = options.outboundBytesPerStream();
     this.outbox =
@@ -324,6 +331,18 @@ final class StreamSession
     outbox.wake();
   }
 
+  /**
+   * Only all shards together are sure to fit a client's map. One refusal mends it for all calls.
+   */
+  private ErrorDetail withAllShards(ErrorDetail refusal) {
+    long now = clock.nanoTime().getAsLong();
+    long last = sentAllShardsNanos.get();
+    return now - last >= ALL_SHARDS_NANOS && sentAllShardsNanos.compareAndSet(last, now)
+        ? KvErrors.withCurrentShards(
+            refusal.toBuilder().clearCurrentShards().build(), path.map().shards())
+        : refusal;
+  }
+
   /** One call of this stream. */
   private final class Call extends PendingCall {
     Call(StreamCall message, long now) {
@@ -362,6 +381,9 @@ final class StreamSession
     @Override
     protected void deliver(StreamReply.Builder reply) {
       inFlight.decrementAndGet();
+      if (reply.hasError() && guard.followedAPlaceholder(header(), reply.getError())) {
+        reply.setError(withAllShards(reply.getError()));
+      }
       if (outbox.queuedBytes() >= outboundBytes && !isWrite()) {
         reply.setError(
             CallErrors.overloaded(

@@ -4,13 +4,16 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.net.admission.Account;
 import io.silkkv.node.net.transport.InboundCall;
+import io.silkkv.node.serve.access.Confinement;
 import io.silkkv.node.serve.access.Principal;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.WatchRequest;
 import io.silkkv.v1.WatchResponse;
+import io.silkkv.v1.WatchUpdate;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@code ServedWatch.Stream}. It passes what gRPC brings to the watch thread. */
@@ -79,10 +82,26 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSession.Call
   @Override
   public void send(WatchResponse response) {
     try {
-      out.onNext(response);
+      out.onNext(masked(response));
     } catch (IllegalStateException refusedAtAdmission) {
       end();
     }
+  }
+
+  /** Changes and positions lie within their watch, but an error may name any key. */
+  private WatchResponse masked(WatchResponse response) {
+    if (caller == null
+        || caller.confinement() == null
+        || response.getUpdatesList().stream().noneMatch(WatchUpdate::hasError)) {
+      return response;
+    }
+    WatchResponse.Builder masked = response.toBuilder();
+    for (WatchUpdate.Builder update : masked.getUpdatesBuilderList()) {
+      if (update.hasError()) {
+        update.setError(Confinement.masked(update.getError(), Stream.empty()));
+      }
+    }
+    return masked.build();
   }
 
   @Override

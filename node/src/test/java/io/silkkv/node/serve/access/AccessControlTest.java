@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Empty;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -18,9 +17,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.protobuf.ProtoUtils;
-import io.grpc.reflection.v1.ServerReflectionGrpc;
-import io.grpc.reflection.v1.ServerReflectionRequest;
-import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -132,7 +128,12 @@ class AccessControlTest {
       bob ann write {mutations {delete {key: 'w/1'}}}
       bob ann write {mutations {expiring_put {key: 'w/2' ttl_millis: 60000}}}
       bob ann write {mutations {put_keeping_ttl {key: 'w/2'}}}
-      bob ann write {mutations {touch {key: 'w/2' ttl_millis: 60000}}}
+      bob ann write {mutations {touch {key: 'rw/2' ttl_millis: 60000}}}
+      root bob write {mutations {touch {key: 'w/2' ttl_millis: 60000}}}
+      bob ann write {mutations {delete {key: 'w/1'}} \
+      conditions {key: 'w/1' absent: true} conditions {key: 'w/1' present: true}}
+      root bob write {mutations {delete {key: 'w/1'}} \
+      conditions {key: 'k' absent: true} conditions {key: 'k' present: true}}
       bob ann write {mutations {increment {key: 'rw/n' delta: 1}}}
       root bob write {mutations {increment {key: 'w/n' delta: 1}}}
       bob ann write {mutations {delete_range {start: 'w/' end: 'w0'}}}
@@ -201,7 +202,7 @@ class AccessControlTest {
 
   @Test
   void everyMethodNeedsItsPermission() throws Exception {
-    List<String> methods = registeredMethods();
+    List<String> methods = nodes.registeredMethods();
     assertThat(methods).contains("silkkv.v1.Kv/Get");
     for (String method : methods) {
       for (String caller : CALLERS) {
@@ -301,30 +302,6 @@ class AccessControlTest {
         .isEqualTo(expected("silkkv.v1.Admin/" + method, caller));
   }
 
-  private static List<String> registeredMethods() throws Exception {
-    List<String> methods = new ArrayList<>();
-    for (var service : reflect("list_services: ''").getListServicesResponse().getServiceList()) {
-      FileDescriptorProto file =
-          FileDescriptorProto.parseFrom(
-              reflect("file_containing_symbol: '" + service.getName() + "'")
-                  .getFileDescriptorResponse()
-                  .getFileDescriptorProto(0));
-      file.getServiceList().stream()
-          .filter(each -> service.getName().endsWith("." + each.getName()))
-          .flatMap(each -> each.getMethodList().stream())
-          .forEach(method -> methods.add(service.getName() + "/" + method.getName()));
-    }
-    return methods;
-  }
-
-  private static ServerReflectionResponse reflect(String request) throws Exception {
-    var call =
-        ServerReflectionGrpc.newBlockingV2Stub(nodes.channel(NOBODY, 0)).serverReflectionInfo();
-    call.write(Protos.parse(request, ServerReflectionRequest.class));
-    call.halfClose();
-    return call.read();
-  }
-
   /** OK when an empty request reaches the service, whatever that makes of it. */
   private static Status.Code admission(String method, String caller) throws Exception {
     var empty = ProtoUtils.marshaller(Empty.getDefaultInstance());
@@ -369,7 +346,7 @@ class AccessControlTest {
         AdminHttp.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4096, NodeTls.OFF)) {
       for (String caller : CALLERS) {
-        HttpClient http = http(caller);
+        HttpClient http = nodes.http(caller);
         for (String route : alike.routes()) {
           HttpRequest request =
               HttpRequest.newBuilder(URI.create("https://" + nodes.address(0, 2) + route)).build();
@@ -554,14 +531,7 @@ class AccessControlTest {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("https://" + nodes.address(node, 2) + "/metrics"))
             .build();
-    return http("root").send(request, HttpResponse.BodyHandlers.ofString()).body();
-  }
-
-  private static HttpClient http(String caller) {
-    return HttpClient.newBuilder()
-        .proxy(HttpClient.Builder.NO_PROXY)
-        .sslContext(nodes.tls(caller).sslContext())
-        .build();
+    return nodes.http("root").send(request, HttpResponse.BodyHandlers.ofString()).body();
   }
 
   private static List<ScanPage> pages(int node, StreamCall scan) {

@@ -1,9 +1,13 @@
 package io.silkkv.node.serve.access;
 
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Together;
 import io.silkkv.node.KvNode;
@@ -15,6 +19,7 @@ import io.silkkv.router.tls.TestAuthority;
 import io.silkkv.v1.AccessGrpc;
 import io.silkkv.v1.RefreshRulesRequest;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -151,6 +156,37 @@ final class SecureNodes implements AutoCloseable {
       var stub = AccessGrpc.newBlockingStub(channel(NODE, i));
       patiently(() -> stub.refreshRules(RefreshRulesRequest.getDefaultInstance()));
     }
+  }
+
+  /** The full names of all gRPC methods. */
+  List<String> registeredMethods() throws Exception {
+    List<String> methods = new ArrayList<>();
+    for (var service : reflect("list_services: ''").getListServicesResponse().getServiceList()) {
+      FileDescriptorProto file =
+          FileDescriptorProto.parseFrom(
+              reflect("file_containing_symbol: '" + service.getName() + "'")
+                  .getFileDescriptorResponse()
+                  .getFileDescriptorProto(0));
+      file.getServiceList().stream()
+          .filter(each -> service.getName().endsWith("." + each.getName()))
+          .flatMap(each -> each.getMethodList().stream())
+          .forEach(method -> methods.add(service.getName() + "/" + method.getName()));
+    }
+    return methods;
+  }
+
+  private ServerReflectionResponse reflect(String request) throws Exception {
+    var call = ServerReflectionGrpc.newBlockingV2Stub(channel(NOBODY, 0)).serverReflectionInfo();
+    call.write(Protos.parse(request, ServerReflectionRequest.class));
+    call.halfClose();
+    return call.read();
+  }
+
+  HttpClient http(String caller) {
+    return HttpClient.newBuilder()
+        .proxy(HttpClient.Builder.NO_PROXY)
+        .sslContext(tls(caller).sslContext())
+        .build();
   }
 
   /** Repeats a call through elections. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.client.Key;
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
 import io.silkkv.client.KvPage;
 import io.silkkv.client.KvWatch;
@@ -30,6 +31,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
@@ -183,6 +186,63 @@ class AccessCommandsTest {
         }
       }
     }
+  }
+
+  @Test
+  void aClientWorksWithPlaceholdersInItsMapAndAfterAGrantAndANewUserGetsNoOldCertificate()
+      throws Exception {
+    TestAuthority nodes = TestAuthority.create(dir, "nodes");
+    TestAuthority clients = TestAuthority.create(dir, "clients");
+    TestAuthority.Issued own = nodes.issue("n1");
+    TestAuthority.Issued first = clients.issue("form");
+    KvNode node =
+        start(
+            "tls.cert=" + own.cert(),
+            "tls.key=" + own.key(),
+            "tls.ca=" + nodes.file(),
+            "tls.client-ca=" + clients.file(),
+            "cluster.shards=5",
+            "cluster.split-at=members/3,members/6,staff/3,staff/6");
+    KvClientBuilder builder =
+        KvClient.builder().endpoint(endpoint).tls(nodes.file()).deadline(Duration.ofMinutes(1));
+    try (node;
+        KvClient form = builder.certificate(first.cert(), first.key()).build()) {
+      credentials =
+          List.of("--cacert=" + nodes.file(), "--cert=" + own.cert(), "--key=" + own.key());
+      run(0, "role add form");
+      run(0, "role grant form write members/");
+      run(0, "user add form --role form");
+
+      for (int round = 0; round < 3; round++) {
+        putDigits(form, "members/");
+      }
+      form.deleteRange("members/2", "members/8");
+      assertThat(run(0, "kv scan --prefix members/").lines()).hasSize(4);
+
+      run(0, "role grant form readwrite staff/");
+      putDigits(form, "staff/");
+      assertThat(form.page(ScanOptions.prefix("staff/").reversed(), 20).entries()).hasSize(10);
+
+      run(0, "user remove form");
+      TestAuthority.Issued second = clients.issue("form");
+      assertThat(run(2, "user add form")).contains("--certificate");
+      assertThat(run(2, "user add form --certificate " + own.cert())).contains("names 'n1'");
+      run(0, "user add form --role form --certificate " + second.cert());
+      assertThat(run(0, "user list --removed")).contains("form", "with a certificate");
+      assertThatThrownBy(() -> form.get("staff/1")).isInstanceOf(KvException.AccessDenied.class);
+      try (KvClient successor = builder.certificate(second.cert(), second.key()).build()) {
+        assertThat(successor.get("staff/1")).isPresent();
+      }
+      run(0, "user forget form");
+      assertThat(form.get("staff/1")).isPresent();
+    }
+  }
+
+  private static void putDigits(KvClient client, String prefix) {
+    IntStream.range(0, 10)
+        .mapToObj(digit -> client.async().put(prefix + digit, "v"))
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   private static void assertAllCallsWorkWithin(Key prefix, KvClient client) {

@@ -24,6 +24,7 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.UuidBytes;
 import io.silkkv.router.tls.Peer;
+import io.silkkv.v1.CertificateId;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import java.time.Duration;
@@ -95,7 +96,8 @@ public final class SimulatedCluster {
     if (layout.nodes().contains(machine)) {
       return new Peer.Node(machine);
     }
-    return new Peer.Client(machine.equals(Users.GUEST) ? machine : "root");
+    return new Peer.Client(
+        machine.equals(Users.GUEST) ? machine : "root", CertificateId.getDefaultInstance());
   }
 
   boolean isFounded() {

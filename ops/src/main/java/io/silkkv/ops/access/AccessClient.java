@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.AuthFailures;
+import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AccessGrpc;
 import io.silkkv.v1.AccessRules;
@@ -41,6 +43,21 @@ public record AccessClient(AdminClient admin) {
   /** Returns the nodes that did not confirm the change. */
   public List<String> change(ChangeRulesRequest.Builder change) {
     return call(access -> access.changeRules(change.build())).getUnreachedNodeIdsList();
+  }
+
+  /**
+   * Refuses while a node of the previous release may lead, which would ignore removed names.
+   *
+   * @param act what has to wait
+   */
+  public void checkKnowsRemovedNames(String act) {
+    if (!FeatureLevel.isCurrent(admin.map().shards())) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "nodes of the previous release admit the certificates of removed users; finish the"
+              + " upgrade before you "
+              + act);
+    }
   }
 
   /**

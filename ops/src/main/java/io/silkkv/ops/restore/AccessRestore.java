@@ -40,11 +40,14 @@ public record AccessRestore(
 
   /** Merges the rules into the cluster's, and turns them on if they were. May be repeated. */
   public void restoreRules() {
+    AccessRules rules = lasting.rules();
     // First, so that a refusal changes nothing.
+    if (rules.getRemovedNamesCount() > 0) {
+      access.checkKnowsRemovedNames("restore this backup's users");
+    }
     if (wouldOpen()) {
       enable();
     }
-    AccessRules rules = lasting.rules();
     if (rules.getUsersCount() == 0) {
       return;
     }

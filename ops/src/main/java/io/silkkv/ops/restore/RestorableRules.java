@@ -9,6 +9,7 @@ import io.silkkv.v1.AccessRole;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessUser;
 import io.silkkv.v1.PrefixGrant;
+import io.silkkv.v1.RemovedName;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,8 @@ import java.util.TreeMap;
 
 /**
  * The users, roles and tokens that a restore may bring: what the restored state allowed, as far as
- * the newest state of its cluster still does. Going back in time then takes back no revocation.
+ * the newest state of its cluster still does. Going back in time then takes back no revocation, and
+ * frees no name of a removed user.
  *
  * @param rules enabled if either state was
  * @param needsCredentials whether either state kept callers without credentials out
@@ -64,6 +66,12 @@ public record RestorableRules(AccessRules rules, boolean needsCredentials, boole
           .filter(user -> isAdmin(now.getUsersOrThrow(user)))
           .forEach(user -> both.putUsers(user, AccessUser.newBuilder().addRoles(ADMIN).build()));
     }
+    // Releases before 0.7.0 recorded no removal.
+    both.clearRemovedNames();
+    then.getUsersMap().keySet().stream()
+        .filter(user -> !now.containsUsers(user))
+        .forEach(user -> both.putRemovedNames(user, RemovedName.getDefaultInstance()));
+    both.putAllRemovedNames(now.getRemovedNamesMap());
     return new RestorableRules(both.build(), isClosed(then) || isClosed(now), isNarrowed);
   }
 

@@ -8,6 +8,7 @@ import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessToken;
 import io.silkkv.v1.AccessUser;
 import io.silkkv.v1.PrefixGrant;
+import io.silkkv.v1.RemovedName;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,17 @@ class RestorableRulesTest {
     assertThat(lasting(now).rules().getUsersMap())
         .containsOnlyKeys("ops", "shop")
         .containsEntry("ops", user("admin"));
+  }
+
+  @Test
+  void namesThatWereRemovedLaterStayRemovedAlsoIfTheirReleaseKeptNoTrace() {
+    RemovedName removal = RemovedName.newBuilder().setRemovedUnixSeconds(7).build();
+    AccessRules now =
+        later().removeUsers("shop").clearTokens().putRemovedNames("ann", removal).build();
+
+    assertThat(lasting(now).rules().getRemovedNamesMap())
+        .containsOnlyKeys("ann", "shop")
+        .containsEntry("ann", removal);
   }
 
   private static AccessRules.Builder later() {

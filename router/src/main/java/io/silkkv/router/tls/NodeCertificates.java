@@ -81,14 +81,13 @@ record NodeCertificates(TlsIdentity own, TrustedCas nodes, @Nullable TrustedCas 
   }
 
   Peer identify(List<X509Certificate> chain) {
-    String name = CertificateNames.commonName(chain.get(0));
     try {
       if (clients != null && (isClient(chain) || !nodes.occursIn(chain))) {
         clients.checkCaller(chain);
-        return new Peer.Client(name);
+        return Peer.Client.of(chain.get(0));
       }
       nodes.checkCaller(chain);
-      return new Peer.Node(name);
+      return new Peer.Node(CertificateNames.commonName(chain.get(0)));
     } catch (CertificateException e) {
       return new Peer.Refused(
           e.getMessage() + (clients == null ? " (tls.client-ca is not set)" : ""));

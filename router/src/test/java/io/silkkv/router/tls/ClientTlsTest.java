@@ -35,13 +35,13 @@ class ClientTlsTest {
   void theNextHandshakePresentsTheLastGoodFiles(String protocol) throws IOException {
     Issued own = clients.issue("old");
     ClientTls client = nodes.clientTls(own);
-    assertThat(connect(client, "localhost", protocol)).isEqualTo(new Peer.Client("old"));
+    assertThat(connect(client, "localhost", protocol)).matches(TestAuthority.isClient("old"));
 
     clients.issue("next").replace(own);
-    assertThat(connect(client, "localhost", protocol)).isEqualTo(new Peer.Client("next"));
+    assertThat(connect(client, "localhost", protocol)).matches(TestAuthority.isClient("next"));
 
     Files.writeString(own.key(), "half written");
-    assertThat(connect(client, "localhost", protocol)).isEqualTo(new Peer.Client("next"));
+    assertThat(connect(client, "localhost", protocol)).matches(TestAuthority.isClient("next"));
   }
 
   @Test

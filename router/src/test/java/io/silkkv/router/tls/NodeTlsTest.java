@@ -67,7 +67,7 @@ class NodeTlsTest {
     TestAuthority farBelow = nodes.intermediate("unlisted").intermediate("clients");
     NodeCertificates loaded = load(nodes.issue("n1"), farBelow);
     assertThat(loaded.identify(Pem.certificates(farBelow.issue("n2").cert())))
-        .isEqualTo(new Peer.Client("n2"));
+        .matches(TestAuthority.isClient("n2"));
   }
 
   @Test

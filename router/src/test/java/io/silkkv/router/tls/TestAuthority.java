@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -86,6 +87,11 @@ public final class TestAuthority {
 
   public Issued issueForServersOnly(String subject) {
     return leaf(subject, keys("EC", 256), END, KeyPurposeId.id_kp_serverAuth);
+  }
+
+  /** Whether a peer has shown a client's certificate with a name. */
+  public static Predicate<Object> isClient(String name) {
+    return peer -> peer instanceof Peer.Client client && client.name().equals(name);
   }
 
   /** A node of this CA. */

@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.silkkv.node.cluster.map.MetaStore;
 import io.silkkv.raftsm.propose.ProposalException;
 import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.ClientAuth;
@@ -110,7 +111,9 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
           if (request.hasSetEnabled()) {
             checkSwitch(request.getSetEnabled(), caller);
           }
-          return RuleChanges.apply(rules, request, caller.name());
+          AccessRules next = RuleChanges.apply(rules, request, caller.name(), clock.instant());
+          checkReusedNames(rules, next, caller);
+          return next;
         };
     answer(
         out,
@@ -164,6 +167,26 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
       }
     } catch (CompletionException e) {
       LOG.debug("the nodes' protection was not stored; the next round will", e);
+    }
+  }
+
+  private void checkReusedNames(AccessRules before, AccessRules next, Principal caller) {
+    for (String name : next.getRemovedNamesMap().keySet()) {
+      if (next.containsUsers(name)
+          && !before.containsUsers(name)
+          && !FeatureLevel.isCurrent(store.maps().map())) {
+        throw new IllegalArgumentException(
+            "a user '"
+                + name
+                + "' was removed, whose certificates nodes of the previous release would admit"
+                + " again; finish the upgrade first");
+      }
+    }
+    if (caller.user() != null && !caller.isCertifiedBy(next)) {
+      throw new IllegalArgumentException(
+          "this would lock you out, because your certificate may be that of the removed user '"
+              + caller.name()
+              + "'; call with a new certificate, or with a node's");
     }
   }
 

@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.Peer;
+import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessToken;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
@@ -130,6 +131,13 @@ public final class Principal {
 
   boolean isNode() {
     return token == null && peer instanceof Peer.Node;
+  }
+
+  /** False if it calls with a certificate that these rules take for that of a removed user. */
+  boolean isCertifiedBy(AccessRules rules) {
+    return token != null
+        || !(peer instanceof Peer.Client client)
+        || RemovedNames.admits(rules, client.name(), client.certificate());
   }
 
   /** Null when the credentials are not a user's. */
@@ -268,7 +276,7 @@ public final class Principal {
       return peer instanceof Peer.Client
           ? "the certificate names user "
               + AuditLog.brief(identity.name())
-              + ", who does not exist; see 'silkkv user add'"
+              + ", who does not exist, or was removed since it was made; see 'silkkv user add'"
           : (identity.policy().enforced()
                   ? "access control is on"
                   : "the cluster needs credentials")
@@ -333,7 +341,8 @@ public final class Principal {
             policy, stored.getUser(), policy.user(stored.getUser()), stored.getExpiresUnixMillis());
       }
     } else if (peer instanceof Peer.Client client) {
-      return new Identity(policy, client.name(), policy.user(client.name()), 0);
+      User user = isCertifiedBy(policy.rules()) ? policy.user(client.name()) : null;
+      return new Identity(policy, client.name(), user, 0);
     }
     return new Identity(policy, nameSoFar, null, 0);
   }

@@ -9,7 +9,9 @@ import io.silkkv.v1.AccessToken;
 import io.silkkv.v1.AccessUser;
 import io.silkkv.v1.ChangeRulesRequest;
 import io.silkkv.v1.PrefixGrant;
+import io.silkkv.v1.RemovedName;
 import io.silkkv.v1.RoleLimits;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -32,17 +34,21 @@ final class RuleChanges {
 
   private final AccessRules.Builder rules;
 
+  private final int bytesBefore;
+
   private RuleChanges(AccessRules before) {
+    this.bytesBefore = before.getSerializedSize();
     this.rules = before.toBuilder().setVersion(before.getVersion() + 1);
   }
 
   /**
    * @param caller name of the user who asks; empty for none
    */
-  static AccessRules apply(AccessRules before, ChangeRulesRequest request, String caller) {
+  static AccessRules apply(
+      AccessRules before, ChangeRulesRequest request, String caller, Instant now) {
     RuleChanges next = new RuleChanges(before);
     boolean wasAdmin = next.isAdmin(caller);
-    next.change(request);
+    next.change(request, now);
     if (wasAdmin && request.hasMerge()) {
       next.grantRoles(caller, List.of(User.ADMIN));
     }
@@ -50,7 +56,8 @@ final class RuleChanges {
         !wasAdmin || next.isAdmin(caller),
         "user %s cannot take the role admin from itself; ask another admin",
         caller);
-    return next.checked();
+    // No size keeps an admin from taking access away.
+    return request.hasRemoveUser() ? next.checked() : next.withinLimit().checked();
   }
 
   static AccessRules addToken(AccessRules before, String id, AccessToken token) {
@@ -58,7 +65,7 @@ final class RuleChanges {
     require(!before.containsTokens(id), "token id %s is taken; try again", id);
     next.dropExpired(token.getCreatedUnixMillis());
     next.rules.putTokens(id, token);
-    return next.checked();
+    return next.withinLimit().checked();
   }
 
   /**
@@ -85,12 +92,13 @@ final class RuleChanges {
     }
   }
 
-  private void change(ChangeRulesRequest request) {
+  private void change(ChangeRulesRequest request, Instant now) {
     switch (request.getChangeCase()) {
       // Roles ask for more than credentials, and without roles the operator wants neither.
       case SET_ENABLED -> rules.setEnabled(request.getSetEnabled()).setCredentialsRequired(false);
-      case ADD_USER -> addUser(request.getAddUser().getUser(), request.getAddUser().getRolesList());
-      case REMOVE_USER -> removeUser(request.getRemoveUser());
+      case ADD_USER -> addUser(request.getAddUser());
+      case REMOVE_USER -> removeUser(request.getRemoveUser(), now);
+      case FORGET_USER -> forgetUser(request.getForgetUser());
       case GRANT_ROLES ->
           grantRoles(request.getGrantRoles().getUser(), request.getGrantRoles().getRolesList());
       case REVOKE_ROLES ->
@@ -102,24 +110,54 @@ final class RuleChanges {
       case LIMIT_ROLE ->
           limitRole(request.getLimitRole().getRole(), request.getLimitRole().getLimits());
       case REVOKE_TOKEN -> revokeToken(request.getRevokeToken());
-      case MERGE ->
-          rules
-              .putAllUsers(request.getMerge().getUsersMap())
-              .putAllRoles(request.getMerge().getRolesMap())
-              .putAllTokens(request.getMerge().getTokensMap());
+      case MERGE -> merge(RemovedNames.mergeable(request.getMerge(), rules));
       case CHANGE_NOT_SET -> throw new IllegalArgumentException("the request names no change");
     }
   }
 
-  private void addUser(String user, List<String> roles) {
-    require(!rules.containsUsers(user), "user %s exists already", user);
-    setRoles(user, roles.stream());
+  private void merge(AccessRules other) {
+    rules
+        .putAllUsers(other.getUsersMap())
+        .putAllRoles(other.getRolesMap())
+        .putAllTokens(other.getTokensMap())
+        .putAllRemovedNames(other.getRemovedNamesMap());
   }
 
-  private void removeUser(String user) {
+  private void addUser(ChangeRulesRequest.UserRoles added) {
+    String user = added.getUser();
+    require(!rules.containsUsers(user), "user %s exists already", user);
+    if (rules.containsRemovedNames(user)) {
+      require(
+          added.hasCertificate() || added.getTokensOnly(),
+          "a user %s was removed, whose certificates would be valid again; choose another name, or"
+              + " give the new user's certificate with --certificate, or add --tokens-only",
+          user);
+      RemovedName.Builder name = rules.getRemovedNamesOrThrow(user).toBuilder().clearAdmitted();
+      if (added.hasCertificate()) {
+        require(
+            added.getCertificate().getKeySha256().size() == ThreadLocalSha256.BYTES,
+            "certificate.key_sha256 must have 32 bytes");
+        name.setAdmitted(added.getCertificate());
+      }
+      rules.putRemovedNames(user, name.build());
+    }
+    setRoles(user, added.getRolesList().stream());
+  }
+
+  private void removeUser(String user, Instant now) {
     requireUser(user);
     rules.removeUsers(user);
+    rules.putRemovedNames(
+        user, RemovedName.newBuilder().setRemovedUnixSeconds(now.getEpochSecond()).build());
     removeTokens(token -> token.getUser().equals(user));
+  }
+
+  private void forgetUser(String user) {
+    require(
+        rules.containsRemovedNames(user),
+        "no user %s was removed; see 'silkkv user list --removed'",
+        user);
+    rules.removeRemovedNames(user);
   }
 
   private void grantRoles(String user, List<String> roles) {
@@ -211,12 +249,21 @@ final class RuleChanges {
     }
   }
 
+  /** Removals may have passed the limit by a few bytes each, so only growth is refused. */
+  private RuleChanges withinLimit() {
+    int bytes = rules.build().getSerializedSize();
+    require(
+        bytes <= Math.max(MAX_BYTES, bytesBefore),
+        "users, roles, tokens and removed names would exceed "
+            + (MAX_BYTES >> 10)
+            + " KiB; remove some, or see 'silkkv user forget --help'");
+    return this;
+  }
+
   /** All rules are checked, because a merge can bring anything. */
   private AccessRules checked() {
     AccessRules next = rules.build();
-    require(
-        next.getSerializedSize() <= MAX_BYTES,
-        "users, roles and tokens would exceed " + (MAX_BYTES >> 10) + " KiB; remove some");
+    next.getRemovedNamesMap().keySet().forEach(RuleChanges::requireName);
     for (String role : next.getRolesMap().keySet()) {
       requireName(role);
       requireRole(role);

@@ -116,7 +116,8 @@ class ClientPortTlsTest {
             nodes.intermediate("middle").issue("n1", "RSA", 2048),
             ClientAuth.OPTIONAL);
     assertThat(call(connect(tls.credentials(), "127.0.0.1"))).isEqualTo(new Peer.Node("n1"));
-    assertThat(call(presenting(clients.issue("n1", "EC", 384)))).isEqualTo(new Peer.Client("n1"));
+    assertThat(call(presenting(clients.issue("n1", "EC", 384))))
+        .matches(TestAuthority.isClient("n1"));
     assertThat(call(presenting(null))).isEqualTo(new Peer.Anonymous());
     assertThat(call(plaintext())).isEqualTo(new Peer.Plaintext());
     assertRefused(presenting(clients.issueExpired("ada")), "expired");
@@ -156,7 +157,7 @@ class ClientPortTlsTest {
     nextClients.issue("after").replace(user);
     assertThat(tls.reload()).isTrue();
 
-    await().ignoreExceptions().until(() -> call(channel).equals(new Peer.Client("after")));
+    await().ignoreExceptions().until(() -> call(channel), TestAuthority.isClient("after"));
     assertRefused(presenting(clients.issue("late")), "unknown CA");
   }
 
@@ -186,6 +187,6 @@ class ClientPortTlsTest {
 
     await().until(() -> catchThrowable(stream::hasNext) != null);
     assertRefused(leaked, "unknown CA");
-    assertThat(call(innocent)).isEqualTo(new Peer.Client("before"));
+    assertThat(call(innocent)).matches(TestAuthority.isClient("before"));
   }
 }

@@ -7,7 +7,6 @@ import io.silkkv.node.serve.ready.HealthReport;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.NodeTls;
-import io.silkkv.router.tls.Peer;
 import io.silkkv.router.tls.TestAuthority;
 import io.silkkv.router.tls.TestAuthority.Issued;
 import io.silkkv.router.tls.TlsMode;
@@ -55,10 +54,10 @@ class AdminHttpsTest {
         AdminHttp.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4096, tls)) {
       http.guard((route, peer, authorization, remote) ->
           new HttpGate.Verdict(
-              peer.equals(new Peer.Client("bob"))
+              TestAuthority.isClient("bob").test(peer)
                   ? KvErrors.refused(Reason.PERMISSION_DENIED, "not " + route)
                   : null,
-              peer.equals(new Peer.Client("root"))));
+              TestAuthority.isClient("root").test(peer)));
       Event.Builder split = Event.newBuilder();
       split.addDetailsBuilder().setValue("split shard 2 at \"secret\"");
       http.show(

@@ -66,6 +66,13 @@ class OwnedProtectionTest {
 
     nodes.change("remove_user: 'alice'");
     assertThatThrownBy(() -> get("alice", 0)).hasMessageStartingWith("UNAUTHENTICATED");
+
+    String another = "certificate {key_sha256: '" + "k".repeat(32) + "'}";
+    nodes.change("add_user {user: 'alice' roles: 'admin' " + another + "}");
+    assertThatThrownBy(() -> get("alice", 0)).hasMessageStartingWith("UNAUTHENTICATED");
+    assertThatThrownBy(
+            () -> nodes.change("merge {users {key: 'root' value {}} removed_names {key: 'root'}}"))
+        .hasMessageContaining("lock you out");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.silkkv.router.tls.Peer;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessToken;
 import io.silkkv.v1.Applied;
+import io.silkkv.v1.CertificateId;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.Reason;
@@ -58,6 +59,10 @@ class PrincipalTest {
     return new Principal(checks, "call", peer, authorization, null, RelayHeaders.NONE);
   }
 
+  private static Peer client(String name) {
+    return new Peer.Client(name, CertificateId.getDefaultInstance());
+  }
+
   private static @Nullable ErrorDetail get(Principal caller) {
     return caller.refusal(Protos.call("get {key: 'k'}"), RequestHeader.getDefaultInstance());
   }
@@ -72,7 +77,7 @@ class PrincipalTest {
 
   @Test
   void aBadTokenDoesNotFallBackOnTheCertificate() {
-    for (Peer peer : List.of(new Peer.Client("root"), new Peer.Node("n1"))) {
+    for (Peer peer : List.of(client("root"), new Peer.Node("n1"))) {
       assertThat(get(caller(peer, "Bearer " + TOKEN.replace("55", "66"))).getMessage())
           .isEqualTo("token 0123456789ab is unknown or revoked");
       assertThat(get(caller(peer, "Basic " + TOKEN)).getMessage()).contains("malformed");
@@ -90,7 +95,7 @@ class PrincipalTest {
   @ValueSource(booleans = {true, false})
   void rulesFromBeforeTheStartOnlyAllowMonitoring(boolean enforced) {
     policy = new AccessPolicy(RULES, enforced, false);
-    Principal root = caller(new Peer.Client("root"), null);
+    Principal root = caller(client("root"), null);
     assertThat(root.refusal(RequiredPermission.MONITOR)).isNull();
     assertThat(root.refusal(RequiredPermission.ADMIN).getReason()).isEqualTo(Reason.UNAVAILABLE);
     assertThat(get(root).getReason()).isEqualTo(Reason.UNAVAILABLE);
@@ -114,7 +119,7 @@ class PrincipalTest {
 
   private @Nullable ErrorDetail deletePart(String whole) {
     String part = "mutations {delete_range {start: 'w/' end: 'w/5'}}";
-    return caller(new Peer.Client("ann"), null)
+    return caller(client("ann"), null)
         .refusal(
             Protos.call("write {" + part + " part_of {" + whole + "}}"),
             RequestHeader.getDefaultInstance());
@@ -142,7 +147,7 @@ class PrincipalTest {
   }
 
   private @Nullable ErrorDetail admit(String user) {
-    return caller(new Peer.Client(user), null).admit(Protos.call("get {key: 'k'}"));
+    return caller(client(user), null).admit(Protos.call("get {key: 'k'}"));
   }
 
   @Test
@@ -170,7 +175,7 @@ class PrincipalTest {
   @Test
   void renewalsHaveALimitOfTheirOwn() {
     limit("calls_per_second: 10", "");
-    Principal ann = caller(new Peer.Client("ann"), null);
+    Principal ann = caller(client("ann"), null);
     var renewal = Protos.call("write {}");
 
     assertThat(IntStream.range(0, 2000).filter(i -> ann.admitRenewal(renewal) == null).count())
@@ -185,7 +190,7 @@ class PrincipalTest {
     assertThat(admit("ann")).isNull();
     GetResponse.Builder large =
         GetResponse.newBuilder().setValue(ByteString.copyFrom(new byte[3000]));
-    caller(new Peer.Client("ann"), null).charge(StreamReply.newBuilder().setGet(large).build());
+    caller(client("ann"), null).charge(StreamReply.newBuilder().setGet(large).build());
 
     int delay = admit("ann").getRetryAfterMillis();
     assertThat(delay).isBetween(2_000, 2_050);
@@ -198,19 +203,17 @@ class PrincipalTest {
   @Test
   void oneRoleMakesAUserBackgroundOnceRulesAreEnforced() {
     limit("", "background: true");
-    assertThat(caller(new Peer.Client("ann"), null).isBackground()).isFalse();
-    assertThat(caller(new Peer.Client("bob"), null).isBackground()).isTrue();
+    assertThat(caller(client("ann"), null).isBackground()).isFalse();
+    assertThat(caller(client("bob"), null).isBackground()).isTrue();
     assertThat(admitted("bob", 500)).isEqualTo(500);
 
     policy = new AccessPolicy(policy.rules(), false, true);
-    assertThat(caller(new Peer.Client("bob"), null).isBackground()).isFalse();
+    assertThat(caller(client("bob"), null).isBackground()).isFalse();
   }
 
   @Test
   void anUnlistedCallIsClosed() {
-    assertThat(
-            caller(new Peer.Client("root"), null)
-                .refusal(RequiredPermission.of("new.Service/Call")))
+    assertThat(caller(client("root"), null).refusal(RequiredPermission.of("new.Service/Call")))
         .isNotNull();
   }
 }

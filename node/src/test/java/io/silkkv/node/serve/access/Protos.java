@@ -5,9 +5,13 @@ import com.google.protobuf.TextFormat;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.ChangeRulesRequest;
 import io.silkkv.v1.StreamCall;
+import java.time.Instant;
 
 /** Messages from protobuf's text format. */
 final class Protos {
+  /** When each change is made. */
+  static final Instant NOW = Instant.ofEpochSecond(100_000);
+
   private Protos() {}
 
   static ChangeRulesRequest change(String text) {
@@ -20,9 +24,13 @@ final class Protos {
 
   /** The initial rules after some changes by root. */
   static AccessRules rules(String... changes) {
-    AccessRules rules = AccessPolicy.INITIAL;
+    return after(AccessPolicy.INITIAL, changes);
+  }
+
+  static AccessRules after(AccessRules before, String... changes) {
+    AccessRules rules = before;
     for (String change : changes) {
-      rules = RuleChanges.apply(rules, change(change), "root");
+      rules = RuleChanges.apply(rules, change(change), "root", NOW);
     }
     return rules;
   }

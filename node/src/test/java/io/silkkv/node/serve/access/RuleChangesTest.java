@@ -31,6 +31,7 @@ class RuleChangesTest {
           add_role: 'admin'                                        | built in
           remove_role: 'monitor'                                   | built in
           remove_user: 'bob'                                       | no user 'bob'
+          forget_user: 'ann'                                       | no user 'ann' was removed
           remove_user: 'root'                                      | from itself
           revoke_roles {user: 'root' roles: 'admin'}               | from itself
           revoke_roles {user: 'ann' roles: 'admin'}                | has no role
@@ -50,8 +51,8 @@ class RuleChangesTest {
   @Test
   void keepsTheLastAdmin() {
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> RuleChanges.apply(AccessPolicy.INITIAL, change("remove_user: 'root'"), ""))
+        .isThrownBy(() ->
+            RuleChanges.apply(AccessPolicy.INITIAL, change("remove_user: 'root'"), "", Protos.NOW))
         .withMessageContaining("no admin would be left");
   }
 
@@ -74,8 +75,7 @@ class RuleChangesTest {
     AccessToken token =
         AccessToken.newBuilder().setUser("ann").setSha256(Token.of("").sha256()).build();
     AccessRules with = RuleChanges.addToken(rules(ROLE, USER), "0123456789ab", token);
-    assertThat(RuleChanges.apply(with, change("remove_user: 'ann'"), "root").getTokensMap())
-        .isEmpty();
+    assertThat(Protos.after(with, "remove_user: 'ann'").getTokensMap()).isEmpty();
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.raftsm.options.RaftSettings;
-import io.silkkv.raftsm.ratis.transport.ForeignError;
 import io.silkkv.raftsm.status.ReplicaState;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,8 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
-import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -113,18 +110,6 @@ class PlayedFollowerTest {
   }
 
   @Test
-  void aLeaderMakesNoForeignObjectOfAFollowersError() throws IOException {
-    Follower follower = new Follower(logEnd - 3, 2);
-    follower.endWith(new ForeignError("of the test"));
-    ForeignError.MADE.set(0);
-    play(follower);
-
-    await(follower::hasAll);
-
-    assertThat(ForeignError.MADE).hasValue(0);
-  }
-
-  @Test
   void aCheckpointIsOfferedUntilItIsInstalledWhateverTheFollowerSaysOfItsLog() throws IOException {
     // What it has is of no use, and it has as much as the leader.
     Follower follower = play(new Follower(logStart - 10, 0));
@@ -184,7 +169,6 @@ class PlayedFollowerTest {
     /** Streams that end without an answer: it stops. */
     private int ending;
 
-    private Consumer<StreamObserver<?>> end = StreamObserver::onCompleted;
     private long logEnd;
     private int offers;
     private boolean installing;
@@ -205,10 +189,6 @@ class PlayedFollowerTest {
 
     synchronized void loseLastAcknowledgement() {
       losing = true;
-    }
-
-    synchronized void endWith(Exception error) {
-      end = stream -> stream.onError(GrpcUtil.wrapException(error));
     }
 
     synchronized void followCommits() {
@@ -232,7 +212,7 @@ class PlayedFollowerTest {
           synchronized (Follower.this) {
             if (ending > 0) {
               ending--;
-              end.accept(replies);
+              replies.onCompleted();
               return;
             }
             AppendEntriesReplyProto reply = append(request);

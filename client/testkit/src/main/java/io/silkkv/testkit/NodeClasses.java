@@ -46,6 +46,7 @@ final class NodeClasses {
 
   /** The nodes of a cluster have a loader each, and so their own detours. */
   static synchronized NodeClasses ofNode(int index) throws IOException {
+    JavaUpdate.require(Runtime.version());
     while (SHARED.size() <= index) {
       SHARED.add(new NodeClasses(SHARED.isEmpty() ? unpack() : SHARED.get(0).loader.getURLs()));
     }

@@ -489,7 +489,7 @@ class DataCommandsTest {
     assertThat(run("load", file).err()).contains("going on after line 3");
 
     assertThat(stored()).isEqualTo("k1\t1\nk2\t2\nk3\t3\n");
-    assertThat(run("kv scan --json").out()).doesNotContain("expires_at");
+    assertThat(run("kv scan --json").out()).doesNotContain("ttl_millis");
   }
 
   @ParameterizedTest

@@ -117,6 +117,8 @@ final class ArchiveSimulation {
   Promises runWithRot(String folder) throws InterruptedException {
     try {
       followers = 1;
+      // So that the files of the first base have content.
+      cluster().ingest();
       live(4, () -> {});
       promises.objectsLost = true;
       store.objects.subMap(folder + "/", folder + "/~").values().stream()

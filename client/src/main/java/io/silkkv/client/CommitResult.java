@@ -20,7 +20,7 @@ public record CommitResult(
     counters = Receipt.copyOf(counters);
   }
 
-  /** See {@link WriteResult#version()}. Nodes of 0.5.0 give a commit none, so it is 0. */
+  /** See {@link WriteResult#version()}. */
   public long version() {
     return Receipt.lastVersion(counters);
   }

@@ -13,8 +13,6 @@ public enum ErrorReason {
   VALUE_TOO_LARGE,
   /** A batch is larger than the limit. */
   BATCH_TOO_LARGE,
-  /** The keys of a write lie in several shards. */
-  CROSS_SHARD_BATCH,
   /** The node did not lead the shard and could not forward. */
   NOT_LEADER,
   /** The shard has no known leader now. */

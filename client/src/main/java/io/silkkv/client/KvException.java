@@ -196,12 +196,7 @@ public abstract sealed class KvException extends RuntimeException {
 
     String message = detail.getMessage().isEmpty() ? reason.toString() : detail.getMessage();
     return switch (reason) {
-      case INVALID_ARGUMENT,
-          KEY_TOO_LARGE,
-          VALUE_TOO_LARGE,
-          BATCH_TOO_LARGE,
-          CROSS_SHARD_BATCH,
-          UNSUPPORTED ->
+      case INVALID_ARGUMENT, KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE, UNSUPPORTED ->
           new InvalidRequest(reason, message, detail.getField(), maybeApplied);
       // The shard gives all attempts of a write this outcome.
       case NOT_A_NUMBER, COUNTER_OVERFLOW ->
@@ -234,7 +229,6 @@ public abstract sealed class KvException extends RuntimeException {
       case KEY_TOO_LARGE -> ErrorReason.KEY_TOO_LARGE;
       case VALUE_TOO_LARGE -> ErrorReason.VALUE_TOO_LARGE;
       case BATCH_TOO_LARGE -> ErrorReason.BATCH_TOO_LARGE;
-      case CROSS_SHARD_BATCH -> ErrorReason.CROSS_SHARD_BATCH;
       case NOT_LEADER -> ErrorReason.NOT_LEADER;
       case NO_LEADER -> ErrorReason.NO_LEADER;
       case STALE_EPOCH -> ErrorReason.STALE_EPOCH;

@@ -20,16 +20,15 @@ import org.jspecify.annotations.Nullable;
 final class Receipt extends AbstractList<Long> {
   private final List<Long> counters;
   private final long lastVersion;
-  private final boolean skipped;
 
-  /** Null if the reply has none. */
+  /** Null if the caller wanted none. */
   private final @Nullable Map<ByteString, Long> versions;
 
   private final KeySpans deleted = new KeySpans();
 
   Receipt(WriteRequest request, WriteResponse response) {
     this.counters = List.copyOf(response.getCountersList());
-    this.skipped = request.getSkipVersions();
+    boolean skipped = request.getSkipVersions();
     this.lastVersion = skipped ? 0 : response.getVersion();
     this.versions = skipped ? null : versions(request, response);
   }
@@ -52,10 +51,7 @@ final class Receipt extends AbstractList<Long> {
   private long version(ByteString key) {
     if (versions == null) {
       throw new IllegalStateException(
-          "the batch was applied, but its result has no versions: "
-              + (skipped
-                  ? "leave out withoutVersions()"
-                  : "finish the upgrade of the cluster, whose nodes do not all send them yet"));
+          "the batch was applied, but its result has no versions: leave out withoutVersions()");
     }
     Long version = versions.get(key);
     if (version == null && !deleted.contains(key)) {
@@ -65,14 +61,9 @@ final class Receipt extends AbstractList<Long> {
     return version == null ? 0 : version;
   }
 
-  private @Nullable Map<ByteString, Long> versions(WriteRequest request, WriteResponse response) {
+  private Map<ByteString, Long> versions(WriteRequest request, WriteResponse response) {
     int changes = request.getMutationsCount();
     boolean listed = response.getVersionsCount() == changes;
-    // A touch alone may have found no key.
-    boolean unsure = request.getMutations(0).hasTouch() && request.getConditionsCount() == 0;
-    if (!listed && (changes > 1 || lastVersion == 0 || unsure)) {
-      return null;
-    }
     Map<ByteString, Long> byKey = new HashMap<>();
     for (int i = 0; i < changes; i++) {
       Mutation change = request.getMutations(i);

@@ -51,7 +51,6 @@ final class RetryPolicy {
           KEY_TOO_LARGE,
           VALUE_TOO_LARGE,
           BATCH_TOO_LARGE,
-          CROSS_SHARD_BATCH,
           NOT_A_NUMBER,
           COUNTER_OVERFLOW,
           UNSUPPORTED,

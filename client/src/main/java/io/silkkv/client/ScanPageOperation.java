@@ -117,9 +117,6 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
   @Override
   Page decode(StreamReply reply) {
     ScanPage page = reply.getScan();
-    if (options.isSnapshot() && page.getMore() && !page.hasView()) {
-      future().completeExceptionally(ViewOperation.needsUpgrade("a snapshot scan across shards"));
-    }
     List<KvEntry> entries = new ArrayList<>(page.getEntriesCount());
     for (Entry entry : page.getEntriesList()) {
       entries.add(

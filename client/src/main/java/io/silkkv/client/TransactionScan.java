@@ -99,8 +99,7 @@ final class TransactionScan {
     if (page.sequence().isEmpty()) {
       throw new KvException.InvalidRequest(
           ErrorReason.UNSUPPORTED,
-          "this cluster cannot check the scans of a transaction: finish its upgrade, and keep"
-              + " engine.key-versions on",
+          "this cluster cannot check the scans of a transaction: keep engine.key-versions on",
           "options",
           false);
     }

@@ -22,15 +22,6 @@ final class ViewOperation<T> extends PinnedViewOperation<T> {
     this.read = read;
   }
 
-  /** For what a node of the release before does not know. */
-  static KvException needsUpgrade(String what) {
-    return new KvException.InvalidRequest(
-        ErrorReason.UNSUPPORTED,
-        what + " needs all nodes to run this release: finish the rolling upgrade first",
-        "",
-        false);
-  }
-
   @Override
   Shard target(ShardMap map) {
     return read.target(map);

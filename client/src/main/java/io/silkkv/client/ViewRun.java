@@ -90,10 +90,7 @@ final class ViewRun {
     if (failure instanceof KvException.ViewExpired expired) {
       expiry = expired;
     }
-    // So a node answers a call that it does not know.
-    return failure instanceof KvException.InvalidRequest invalid && invalid.field().equals("call")
-        ? ViewOperation.needsUpgrade("a view")
-        : failure;
+    return failure;
   }
 
   private synchronized Opening open(ByteString key, boolean waits) {

@@ -74,10 +74,7 @@ final class WriteOperation<T> extends Operation<T> {
     this.outcome = outcome;
   }
 
-  /**
-   * Before the start: it goes by the name of a commit. Listeners see that name, and nodes of 0.5.0
-   * take keys of several shards only under it.
-   */
+  /** Before the start: it goes by the name of a commit, for listeners and at the node. */
   WriteOperation<T> asCommit() {
     commit = true;
     return this;

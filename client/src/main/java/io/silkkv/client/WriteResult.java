@@ -33,8 +33,7 @@ public record WriteResult(
    * if the key is absent then, or the batch was not applied.
    *
    * @throws IllegalArgumentException if the applied batch does not change this key
-   * @throws IllegalStateException after {@link KvBatch#withoutVersions}, and until an upgrade from
-   *     0.5.0 is finished
+   * @throws IllegalStateException after {@link KvBatch#withoutVersions}
    */
   public long version(byte[] key) {
     return Receipt.version(counters, key);

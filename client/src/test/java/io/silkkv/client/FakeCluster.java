@@ -71,7 +71,6 @@ final class FakeCluster implements AutoCloseable {
   private int applied;
   private int pageEntries = 10;
   private boolean forwarding;
-  private boolean lastRelease;
   private volatile Script script = (node, call) -> null;
   private volatile Script closeScript = (node, call) -> null;
 
@@ -171,11 +170,6 @@ final class FakeCluster implements AutoCloseable {
 
   synchronized void forwarding(boolean on) {
     forwarding = on;
-  }
-
-  /** From now on it answers as nodes of 0.5.0 do. */
-  synchronized void runLastRelease() {
-    lastRelease = true;
   }
 
   synchronized void pageEntries(int most) {
@@ -354,9 +348,6 @@ final class FakeCluster implements AutoCloseable {
     if (refusal != null) {
       return error(refusal);
     }
-    if (lastRelease && !Routing.isIn(map.find(first), write)) {
-      return error(KvErrors.badField(Reason.CROSS_SHARD_BATCH, "mutations", "use commit"));
-    }
     return once(write);
   }
 
@@ -366,8 +357,7 @@ final class FakeCluster implements AutoCloseable {
     if (refusal != null) {
       return error(refusal);
     }
-    StreamReply.Builder reply = once(commit);
-    return lastRelease ? reply.setWrite(reply.getWrite().toBuilder().clearVersion()) : reply;
+    return once(commit);
   }
 
   private StreamReply.Builder snapshotGet(FakeNode node, BatchGetRequest request) {
@@ -404,7 +394,7 @@ final class FakeCluster implements AutoCloseable {
       version += map.find(Routing.homeKey(write)).contains(Routing.key(mutation)) ? 0 : 100;
       apply(mutation, response);
     }
-    for (Mutation each : lastRelease ? List.<Mutation>of() : write.getMutationsList()) {
+    for (Mutation each : write.getMutationsList()) {
       response.addVersions(each.hasDeleteRange() ? 0 : get(Routing.key(each)).getVersion());
     }
     return response.setVersion(version).build();
@@ -473,9 +463,7 @@ final class FakeCluster implements AutoCloseable {
     }
     long most = scan.getLimit() == 0 ? pageEntries : Math.min(pageEntries, scan.getLimit());
     ScanPage.Builder page = ScanPage.newBuilder();
-    if (!lastRelease) {
-      page.setSequence(version);
-    }
+    page.setSequence(version);
     for (Map.Entry<ByteString, GetResponse> found : range.entrySet()) {
       if (page.getEntriesCount() == most) {
         page.setMore(scan.getLimit() == 0 || most < scan.getLimit());

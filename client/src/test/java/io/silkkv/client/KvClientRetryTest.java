@@ -64,13 +64,7 @@ class KvClientRetryTest {
   @ParameterizedTest
   @EnumSource(
       value = Reason.class,
-      names = {
-        "INVALID_ARGUMENT",
-        "KEY_TOO_LARGE",
-        "VALUE_TOO_LARGE",
-        "BATCH_TOO_LARGE",
-        "CROSS_SHARD_BATCH"
-      })
+      names = {"INVALID_ARGUMENT", "KEY_TOO_LARGE", "VALUE_TOO_LARGE", "BATCH_TOO_LARGE"})
   void aCallIsNotRepeatedAfter(Reason reason) {
     failFirst(1, reason, Applied.NEVER);
     assertThatThrownBy(() -> client.put("a", "1"))

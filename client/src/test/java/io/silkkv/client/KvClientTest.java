@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.Reason;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -160,23 +159,6 @@ class KvClientTest {
     assertThat(result.counters()).containsExactly(1L, 1L);
     assertThat(result.version("c")).isEqualTo(client.get("c").orElseThrow().version());
     assertThat(cluster.applied()).isEqualTo(1);
-  }
-
-  @Test
-  void nodesOfTheLastReleaseDoWhatTheyDidAndTheRestAsksForTheUpgrade() {
-    cluster.runLastRelease();
-
-    WriteResult written = client.write(KvBatch.create().put("a", "1").put("b", "1"));
-    assertThat(written.version()).isEqualTo(client.get("b").orElseThrow().version());
-    CommitResult committed = client.commit(KvBatch.create().put("a", "2").put("z", "2"));
-    assertThat(committed.applied()).isTrue();
-    WriteResult touched = client.write(KvBatch.create().touch("none", Duration.ofHours(1)));
-    assertThatThrownBy(() -> touched.version("none")).hasMessageContaining("finish the upgrade");
-
-    assertThatThrownBy(() -> written.version("a")).hasMessageContaining("finish the upgrade");
-    assertThatThrownBy(() -> committed.version("a")).hasMessageContaining("finish the upgrade");
-    assertThatThrownBy(() -> client.transact(tx -> tx.count(ScanOptions.all())))
-        .hasMessageContaining("finish its upgrade");
   }
 
   @Test

@@ -15,7 +15,6 @@ class KvExceptionTest {
     "KEY_TOO_LARGE, KEY_TOO_LARGE, InvalidRequest",
     "VALUE_TOO_LARGE, VALUE_TOO_LARGE, InvalidRequest",
     "BATCH_TOO_LARGE, BATCH_TOO_LARGE, InvalidRequest",
-    "CROSS_SHARD_BATCH, CROSS_SHARD_BATCH, InvalidRequest",
     "NOT_LEADER, NOT_LEADER, Unavailable",
     "NO_LEADER, NO_LEADER, Unavailable",
     "STALE_EPOCH, STALE_EPOCH, Unavailable",

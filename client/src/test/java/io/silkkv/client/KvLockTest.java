@@ -338,12 +338,8 @@ class KvLockTest {
     assertThatThrownBy(() -> lease.put("a", "up")).isInstanceOf(KvException.Closed.class);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aLeaseKeepsItsKeysWhenASplitPartsThem(boolean lastRelease) {
-    if (lastRelease) {
-      cluster.runLastRelease();
-    }
+  @Test
+  void aLeaseKeepsItsKeysWhenASplitPartsThem() {
     KvLease lease = client.lease(TTL);
     List<EphemeralKey> keys =
         Stream.of("a", "b", "c", "d").map(key -> lease.put(key, "up")).toList();

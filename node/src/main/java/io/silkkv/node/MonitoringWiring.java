@@ -79,7 +79,7 @@ final class MonitoringWiring {
         new StatusReport(
             inputs(), replicas, maps, state, serving.contact::leaderless, data, loop.nanoTime());
     recorder = recorder();
-    vitals = new VitalsService(data.counters(), status, events::recent, recorder);
+    vitals = new VitalsService(status);
     intervals =
         new IntervalBuilder(
             recorder, data.counters(), data.loads().hotKeys(), health.roundTrips(), loop);

@@ -39,8 +39,8 @@ public final class FeatureLevel {
   }
 
   /**
-   * Whether all nodes know range conditions, range locks, views, and the formats that these bring.
-   * Before that, some may still run the release before this one.
+   * Whether all nodes know the formats that this release brings. Before that, some may still run
+   * the release before this one.
    */
   public static boolean isCurrent(ShardMap map) {
     return map.featureLevel() >= CURRENT;

@@ -136,7 +136,7 @@ public final class KvErrors {
   /** The gRPC code of a reason. */
   public static Status.Code code(Reason reason) {
     return switch (reason) {
-      case INVALID_ARGUMENT, KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE, CROSS_SHARD_BATCH ->
+      case INVALID_ARGUMENT, KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE ->
           Status.Code.INVALID_ARGUMENT;
       case STALE_EPOCH,
           SHARD_NOT_FOUND,

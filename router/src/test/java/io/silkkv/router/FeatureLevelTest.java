@@ -35,7 +35,7 @@ class FeatureLevelTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8})
   void anOlderMapIsRaisedInOneVersionAndChangesNoFurther(int level) {
     ShardMap raised = FeatureLevel.raised(stored(map, level));
 
@@ -71,9 +71,9 @@ class FeatureLevelTest {
 
   @Test
   void aNodeBelowTheLevelCannotJoin() {
-    FeatureLevel.checkJoin(map, "n4", 9);
-    assertThatThrownBy(() -> FeatureLevel.checkJoin(map, "n4", 8))
-        .hasMessageContaining("n4 supports feature level 8 but the cluster uses level 9");
+    FeatureLevel.checkJoin(map, "n4", 10);
+    assertThatThrownBy(() -> FeatureLevel.checkJoin(map, "n4", 9))
+        .hasMessageContaining("n4 supports feature level 9 but the cluster uses level 10");
   }
 
   @Test

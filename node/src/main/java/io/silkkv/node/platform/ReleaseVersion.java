@@ -17,7 +17,7 @@ public record ReleaseVersion(String release, String build) {
           System.getProperty("silkkv.build", ""));
 
   /** The oldest release beside which this one runs. */
-  public static final String OLDEST_PEER = "0.5.0";
+  public static final String OLDEST_PEER = "0.6.0";
 
   /**
    * Whether a node is of a release before {@link #OLDEST_PEER}.
@@ -25,7 +25,7 @@ public record ReleaseVersion(String release, String build) {
    * @param version as its status tells it
    */
   public static boolean isTooOld(String version) {
-    return version.matches("0\\.[0-4]\\..*");
+    return version.matches("0\\.[0-5]\\..*");
   }
 
   /** In the notation of Semantic Versioning: {@code release ["+" build]}. */

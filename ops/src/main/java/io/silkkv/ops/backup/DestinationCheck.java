@@ -2,9 +2,6 @@ package io.silkkv.ops.backup;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.grpc.Channel;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.backup.catalog.BackupCatalog;
 import io.silkkv.ops.base.CommandRuntime;
@@ -18,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -78,8 +74,7 @@ record DestinationCheck(AdminClient admin, String place, Consumer<String> notes)
     long began = runtime.nanoTime();
     while (true) {
       try {
-        return call(backups -> List.copyOf(backups.getMarkers(request).getMarkersList()))
-            .orElse(List.of());
+        return call(backups -> List.copyOf(backups.getMarkers(request).getMarkersList()));
       } catch (OpsException e) {
         if (e.exitCode() != ExitCode.UNAVAILABLE
             || runtime.nanoTime() - began >= timeout.toNanos()) {
@@ -90,20 +85,8 @@ record DestinationCheck(AdminClient admin, String place, Consumer<String> notes)
     }
   }
 
-  private <R> Optional<R> call(Function<BackupGrpc.BackupBlockingStub, R> call) {
-    return admin.atLeader(ShardMap.META_SHARD_ID, leader -> ifServed(leader, call));
-  }
-
-  /** Backups go on during an upgrade, while the leader does not have these calls yet. */
-  private static <R> Optional<R> ifServed(
-      Channel leader, Function<BackupGrpc.BackupBlockingStub, R> call) {
-    try {
-      return Optional.of(call.apply(BackupGrpc.newBlockingStub(leader)));
-    } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw e;
-      }
-      return Optional.empty();
-    }
+  private <R> R call(Function<BackupGrpc.BackupBlockingStub, R> call) {
+    return admin.atLeader(
+        ShardMap.META_SHARD_ID, leader -> call.apply(BackupGrpc.newBlockingStub(leader)));
   }
 }

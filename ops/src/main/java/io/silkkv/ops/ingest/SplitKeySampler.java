@@ -3,7 +3,6 @@ package io.silkkv.ops.ingest;
 import com.google.protobuf.ByteString;
 import io.silkkv.node.platform.config.ClusterSettings;
 import io.silkkv.node.platform.config.Setting;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KeepTogether;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.ShardMap;
@@ -70,10 +69,7 @@ public final class SplitKeySampler {
   public List<ByteString> in(ShardMap map) {
     ClusterSettings settings = settings(map);
     int freeShards = (settings.get(Setting.PLACEMENT_MAX_SHARDS) / 2 - map.shards().size()) / 2;
-    if (freeShards <= 0
-        || !FeatureLevel.isCurrent(map)
-        || map.policy().paused()
-        || !settings.get(Setting.PLACEMENT_AUTOMATIC)) {
+    if (freeShards <= 0 || map.policy().paused() || !settings.get(Setting.PLACEMENT_AUTOMATIC)) {
       return List.of();
     }
     double keysPerShard =

@@ -11,7 +11,6 @@ import io.silkkv.ops.base.OpsException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -49,9 +48,8 @@ final class Conditions {
       return absent || present || version != null || value != null || held;
     }
 
-    /** Sends a batch on these conditions; returns its version, if the cluster tells it. */
-    OptionalLong send(
-        KvClient client, KvBatch batch, DataArgument key, boolean hex, Console console) {
+    /** Sends a batch on these conditions; returns its version. */
+    long send(KvClient client, KvBatch batch, DataArgument key, boolean hex, Console console) {
       if (absent && (present || version != null || value != null)) {
         throw new OpsException(
             ExitCode.BAD_INPUT,
@@ -72,15 +70,12 @@ final class Conditions {
       }
       if (held) {
         conditions.held(console.environment());
-        // Nodes of 0.5.0 take a lock in another shard only in a commit, and give that no version.
-        long given = conditions.commit(client).version();
-        return given == 0 ? OptionalLong.empty() : OptionalLong.of(given);
       }
       WriteResult result = client.write(batch);
       if (!result.applied()) {
         throw conditions.failed(result.failedCondition(), result.foundVersion());
       }
-      return OptionalLong.of(result.version());
+      return result.version();
     }
   }
 

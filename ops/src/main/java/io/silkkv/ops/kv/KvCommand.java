@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -154,7 +153,7 @@ public final class KvCommand {
     byte[] bytes = value == null ? content(Objects.requireNonNull(file)) : notation.bytes(value);
     Duration parsedTtl = ttl == null ? null : TtlText.parse(ttl);
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
-      OptionalLong version;
+      long version;
       if (conditions.any()) {
         KvBatch batch =
             parsedTtl == null
@@ -163,17 +162,14 @@ public final class KvCommand {
         version = conditions.send(client, batch, key, notation.hex(), console);
       } else {
         version =
-            OptionalLong.of(
-                parsedTtl == null
-                    ? client.put(notation.bytes(key), bytes)
-                    : client.put(notation.bytes(key), bytes, parsedTtl));
+            parsedTtl == null
+                ? client.put(notation.bytes(key), bytes)
+                : client.put(notation.bytes(key), bytes, parsedTtl);
       }
       if (notation.json()) {
-        JsonLine line = notation.line(key);
-        version.ifPresent(number -> line.number("version", number));
-        line.print(console.out());
+        notation.line(key).number("version", version).print(console.out());
       } else {
-        version.ifPresent(number -> console.out().println("version " + number));
+        console.out().println("version " + version);
       }
       return ExitCode.OK;
     }

@@ -103,10 +103,7 @@ final class BatchWriter {
     bytesInFlight += sent.heapBytes();
   }
 
-  /**
-   * A batch that spans shards, exceeds a lowered limit or finds an existing key goes again in
-   * halves.
-   */
+  /** A batch that exceeds a lowered limit or finds an existing key goes again in halves. */
   private void awaitAtMost(long bytes) throws InterruptedException {
     while (bytesInFlight > bytes) {
       Sent oldest = inFlight.remove();
@@ -128,9 +125,7 @@ final class BatchWriter {
       if (!(e.getCause() instanceof KvException failure)) {
         throw new IllegalStateException(e);
       }
-      if (sent.puts().size() > 1
-          && (failure.reason() == ErrorReason.CROSS_SHARD_BATCH
-              || failure.reason() == ErrorReason.BATCH_TOO_LARGE)) {
+      if (sent.puts().size() > 1 && failure.reason() == ErrorReason.BATCH_TOO_LARGE) {
         return false;
       }
       throw failure;

@@ -75,12 +75,8 @@ public final class ClusterStatus {
         .toList();
   }
 
-  /** A node that does not say for how long may also be in an election. */
   private static boolean missesLeader(@Nullable GroupStatus member) {
-    return member != null
-        && (member.hasLeaderlessMillis()
-            ? member.getLeaderlessMillis() > 0
-            : member.getLeaderNodeId().isEmpty());
+    return member != null && member.getLeaderlessMillis() > 0;
   }
 
   /** The nodes whose disks keep data shards from taking writes. */

@@ -86,10 +86,10 @@ class RollTest {
   }
 
   @Test
-  void podsThatDoNotKnowTheQuestionMustHaveASoundStatus() throws Exception {
-    assertThat(events("2", "2", "2", "3", "2", "2", "2"))
+  void aQuestionThatIsRefusedLetsNoReadyPodGo() throws Exception {
+    assertThat(events("2", "2", "2"))
         .filteredOn(event -> !event.endsWith(": 2"))
-        .startsWith("status: 3", "status: 0", "delete silkkv-2");
+        .startsWith("status --spare silkkv-2: 0", "delete silkkv-2");
   }
 
   private List<String> events(String... answers) throws Exception {

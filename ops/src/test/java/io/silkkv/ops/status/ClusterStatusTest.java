@@ -118,9 +118,6 @@ class ClusterStatusTest {
   void aVoterThatDoesNotHearALeaderIsNamedUnlessAnElectionExplainsIt() {
     ShardMap map = cluster(2, 1);
     n2.getGroupsBuilder(1).clearLeaderNodeId();
-    assertThat(status(map).healthy()).as("a node of 0.5.0 does not say for how long").isFalse();
-
-    n2.getGroupsBuilder(1).setLeaderlessMillis(0);
     assertThat(status(map).healthy()).isTrue();
 
     n2.getGroupsBuilder(1).setLeaderlessMillis(6_000);

@@ -43,7 +43,7 @@ public final class ApplyLag {
    * A replica as of its last tick.
    *
    * @param bytesPerSecond the log that it has applied in the last second
-   * @param writeRates by shard, those of its engines that are limited; 0.5.0 reports none
+   * @param writeRates by shard, those of its engines that are limited
    */
   public record Report(
       long appliedIndex, long lagMillis, long bytesPerSecond, Map<Long, Long> writeRates) {

@@ -13,7 +13,6 @@ import io.silkkv.engine.io.WritableFile;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.transfer.FetchPlan.Item;
 import io.silkkv.raftsm.transport.ReplicationMeter;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.pace.Backoff;
 import io.silkkv.router.pace.RateLimit;
 import io.silkkv.v1.CheckFileRequest;
@@ -277,10 +276,7 @@ final class Fetch {
   }
 
   private static OpenCheckpointRequest.Builder request(long shardId, long minIndex) {
-    return OpenCheckpointRequest.newBuilder()
-        .setShardId(shardId)
-        .setMinIndex(minIndex)
-        .setFeatureLevel(FeatureLevel.CURRENT);
+    return OpenCheckpointRequest.newBuilder().setShardId(shardId).setMinIndex(minIndex);
   }
 
   private FetchPlan open(long shardId, String peerId, long minIndex) throws InterruptedException {

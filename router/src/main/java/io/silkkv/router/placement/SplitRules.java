@@ -1,7 +1,6 @@
 package io.silkkv.router.placement;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KeepTogether;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
@@ -135,9 +134,6 @@ final class SplitRules {
   private @Nullable String obstacle(Shard shard, ShardStatistics statistics) {
     if (halt != null) {
       return halt;
-    }
-    if (!FeatureLevel.isCurrent(round.map())) {
-      return "a node of the last release would refuse batches across the cut; finish the upgrade";
     }
     if (lacksSpace(shard, statistics)) {
       return "a disk that holds it is nearly full, and no other node has space for a half";

@@ -4,7 +4,6 @@ import static io.silkkv.router.placement.SimulatedCluster.MIB;
 import static io.silkkv.router.placement.SimulatedCluster.founded;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Group;
 import io.silkkv.router.KeepTogether;
 import io.silkkv.router.ManualPlacements;
@@ -43,10 +42,6 @@ class PlacementTest {
         usual.leaderStableTime(),
         usual.groups(),
         maxShards);
-  }
-
-  private static ShardMap atLevel(ShardMap map, int level) {
-    return ShardMap.fromProto(map.toProto().toBuilder().setFeatureLevel(level).build());
   }
 
   private static Duration minutes(int count) {
@@ -125,18 +120,6 @@ class PlacementTest {
     one.data.heat.add(new Heat(family, 2 * family, 3_600));
     one.run(minutes(10));
     assertThat(one.map.shards()).hasSize(2).allMatch(shard -> one.data.load(shard) < 2_500);
-  }
-
-  @Test
-  void nothingIsSplitBeforeAnUpgradeIsFinished() {
-    SimulatedCluster cluster = founded(3, 1, 600 * MIB, 1);
-    cluster.map = atLevel(cluster.map, FeatureLevel.PREVIOUS);
-    assertThat(withoutLeadershipTransfers(cluster.run(minutes(5)))).isEmpty();
-    assertThat(notes(cluster)).contains("600 MiB and is not split", "finish the upgrade");
-
-    cluster.map = atLevel(cluster.map, FeatureLevel.CURRENT);
-    cluster.run(minutes(1));
-    assertThat(cluster.map.shards()).hasSize(2);
   }
 
   @Test

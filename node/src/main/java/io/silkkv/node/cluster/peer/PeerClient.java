@@ -206,8 +206,7 @@ public record PeerClient(NodeChannels channels) implements Peers {
         TrafficClass.SHORT,
         ConsoleGrpc::newStub,
         seconds,
-        (stub, out) ->
-            stub.getVitals(GetVitalsRequest.newBuilder().setStatusOnly(true).build(), out));
+        (stub, out) -> stub.getVitals(GetVitalsRequest.getDefaultInstance(), out));
   }
 
   /** For the last minutes only, which are small enough for the same link. */
@@ -230,7 +229,7 @@ public record PeerClient(NodeChannels channels) implements Peers {
         (stub, out) -> stub.getDelays(request, out));
   }
 
-  /** Tells a follower's node of hot keys. They may get lost, as they do at a node of 0.5.0. */
+  /** Tells a follower's node of hot keys. They may get lost. */
   public void warm(String nodeId, WarmRequest request) {
     var _ =
         this.<PeerCacheGrpc.PeerCacheStub, WarmResponse>call(

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Joins the current state of all nodes into the console's overview. */
 final class Overview {
-  static final int EVENTS = 50;
   static final int SLOW_CALLS = 30;
 
   /** A node's newest interval stands for the present this long. */

@@ -96,7 +96,7 @@ public final class Intervals {
             + intervals.stream().mapToDouble(Intervals::refusals).sum();
   }
 
-  /** A node of 0.5.0 counts only what it serves. In a sum with it, all nodes must do the same. */
+  /** A recording of 0.5.0 counts only what its node served. In a sum with it, all must do so. */
   private static boolean areAsTaken(List<Interval> intervals) {
     return intervals.stream().allMatch(each -> each.hasServedReads() || !each.hasReads());
   }

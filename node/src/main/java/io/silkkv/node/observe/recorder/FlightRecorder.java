@@ -5,7 +5,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.observe.diagnosis.Intervals;
 import io.silkkv.node.observe.diagnosis.RecordedEvents;
 import io.silkkv.node.serve.access.KeyMask;
-import io.silkkv.v1.Curve;
 import io.silkkv.v1.Event;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.RecordedInterval;
@@ -17,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -202,15 +200,5 @@ public final class FlightRecorder {
 
   private synchronized List<RecordedInterval> inMemory() {
     return List.copyOf(recent);
-  }
-
-  /** Those of the time in memory; they end with the newest interval. */
-  public Map<String, Curve> curves() {
-    List<Interval> intervals = inMemory().stream().map(RecordedInterval::getInterval).toList();
-    if (intervals.isEmpty()) {
-      return Map.of();
-    }
-    long end = intervals.getLast().getEndMillis();
-    return Intervals.curves(List.of(intervals), end, Intervals.PERIOD.toMillis(), KEPT);
   }
 }

@@ -169,13 +169,6 @@ public final class SlowLog {
     }
   }
 
-  /** At most so many of them, oldest first. */
-  public List<String> newest(int lines) {
-    synchronized (newest) {
-      return newest.stream().skip(Math.max(0, newest.size() - lines)).toList();
-    }
-  }
-
   /** Slow calls since the start. */
   public long calls() {
     return calls.sum();

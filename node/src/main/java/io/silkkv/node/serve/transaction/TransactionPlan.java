@@ -9,7 +9,6 @@ import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.Session;
 import io.silkkv.v1.WriteRequest;
@@ -147,17 +146,9 @@ final class TransactionPlan {
     return options.writes() && options.exact();
   }
 
-  /**
-   * Why no part may be prepared; null when all is well.
-   *
-   * @param upgraded whether all nodes know wide transactions and range locks
-   */
-  @Nullable ErrorDetail refusal(boolean upgraded) {
-    if (!upgraded && rooted) {
-      return Transactions.needsUpgrade("a transaction across " + parts.size() + " shards");
-    } else if (!upgraded && parts.stream().anyMatch(TransactionPlan::deletesRange)) {
-      return Transactions.needsUpgrade("a range delete across shards");
-    } else if (spanBytes() > Limits.DEFAULT.batchBytes()) {
+  /** Why no part may be prepared; null when all is well. */
+  @Nullable ErrorDetail refusal() {
+    if (spanBytes() > Limits.DEFAULT.batchBytes()) {
       // The first part logs them. Only shards whose bounds share long prefixes get this far.
       return KvErrors.badField(
           Reason.BATCH_TOO_LARGE,
@@ -167,10 +158,6 @@ final class TransactionPlan {
               + " shards: split it, or use shorter keys");
     }
     return null;
-  }
-
-  private static boolean deletesRange(Part part) {
-    return part.write().getMutationsList().stream().anyMatch(Mutation::hasDeleteRange);
   }
 
   private long spanBytes() {

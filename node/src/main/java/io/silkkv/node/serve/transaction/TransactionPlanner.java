@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.KeyInterval;
 import io.silkkv.raftsm.command.PartSpan;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
@@ -80,7 +79,7 @@ final class TransactionPlanner {
     if (session != null) {
       home.write.setSession(session);
     }
-    boolean exact = !request.getSkipVersions() && FeatureLevel.isCurrent(map);
+    boolean exact = !request.getSkipVersions();
     return planner.spareBytes < 0
         ? null
         : planner.plan(

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.silkkv.node.cluster.map.ReplicaDirectory;
 import io.silkkv.node.platform.control.ControlLoop;
 import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
@@ -93,12 +92,6 @@ public final class Transactions {
         && !TransactionPlanner.cuts(map, request).isEmpty();
   }
 
-  /** Refuses what some node of the cluster may not understand yet. */
-  public static ErrorDetail needsUpgrade(String what) {
-    return KvErrors.refused(
-        Reason.UNSUPPORTED, what + " needs all nodes on this release: finish the upgrade");
-  }
-
   /**
    * Coordinates a batch that has passed its checks; on the call's event loop.
    *
@@ -129,7 +122,7 @@ public final class Transactions {
       ShardMap map,
       TransactionPlan plan,
       @Nullable Supplier<CompletableFuture<Answer>> read) {
-    ErrorDetail refusal = plan.refusal(FeatureLevel.isCurrent(map));
+    ErrorDetail refusal = plan.refusal();
     return refusal == null ? new TwoPhaseCommit(this, calls, plan, read).run() : refuse(refusal);
   }
 

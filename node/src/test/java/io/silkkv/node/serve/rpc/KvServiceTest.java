@@ -12,10 +12,8 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.node.serve.rpc.write.WriteCommands;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
-import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
@@ -260,25 +258,6 @@ class KvServiceTest {
         .isEqualTo(Reason.INVALID_ARGUMENT);
     assertThat(errorOf(() -> node.kv().get(GetRequest.getDefaultInstance())).getField())
         .isEqualTo("key");
-  }
-
-  @Test
-  void duringAnUpgradeWritesStayWithinAShardAndHaveNoRangeConditions() {
-    node.maps.update(
-        ShardMap.fromProto(
-            cluster.map.toProto().toBuilder()
-                .setVersion(cluster.map.version() + 1)
-                .setFeatureLevel(FeatureLevel.PREVIOUS)
-                .build()));
-    WriteRequest across = write("a", "1").toBuilder().addMutations(put("z", "2")).build();
-    WriteRequest.Builder ranged = write("a", "1").toBuilder();
-    ranged.addConditionsBuilder().getNoneNewerBuilder().setEnd(ByteString.copyFromUtf8("b"));
-
-    assertThat(errorOf(() -> node.kv().write(across)).getReason())
-        .isEqualTo(Reason.CROSS_SHARD_BATCH);
-    assertThat(errorOf(() -> node.kv().commit(ranged.build())).getMessage())
-        .isEqualTo("a range condition needs all nodes on this release: finish the upgrade");
-    assertThat(cluster.shard(2).engine.applied().sequence()).isZero();
   }
 
   @Test

@@ -4,7 +4,6 @@ import static io.silkkv.node.serve.rpc.Requests.bytes;
 import static io.silkkv.node.serve.rpc.Requests.scan;
 import static io.silkkv.node.serve.rpc.Requests.scanCall;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.stub.ClientCallStreamObserver;
@@ -20,11 +19,8 @@ import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.Parts;
 import io.silkkv.raftsm.transaction.PreparedWrite;
-import io.silkkv.router.FeatureLevel;
-import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Entry;
 import io.silkkv.v1.KvGrpc;
-import io.silkkv.v1.OpenViewRequest;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReleaseViewRequest;
@@ -245,22 +241,6 @@ class ScanViewTest {
     assertThat(refusal(stream, pinned("k", "l"))).isEqualTo(Reason.OVERLOADED);
     assertThat(page(stream, pinned("k", "l").setPin(false)).getMore()).isTrue();
     assertThat(page(stream, next(page, "l")).getEntriesCount()).isPositive();
-  }
-
-  @Test
-  void duringAnUpgradeASnapshotStaysWithinAShard() throws Exception {
-    var earlier =
-        cluster.map.toProto().toBuilder()
-            .setVersion(cluster.map.version() + 1)
-            .setFeatureLevel(FeatureLevel.CURRENT - 1);
-    cluster.node(1).maps.update(ShardMap.fromProto(earlier.build()));
-
-    ScanPage within = page(stream, pinned("k", "l"));
-    assertThat(within.hasView()).isTrue();
-    assertThat(within.hasSequence()).isFalse();
-    assertThat(refusal(stream, pinned("k", "zz"))).isEqualTo(Reason.UNSUPPORTED);
-    assertThatThrownBy(() -> cluster.node(1).kv().openView(OpenViewRequest.getDefaultInstance()))
-        .hasMessageContaining("finish the rolling upgrade");
   }
 
   @Test

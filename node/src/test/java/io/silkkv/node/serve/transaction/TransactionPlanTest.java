@@ -8,7 +8,6 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.KeyInterval;
 import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.TransactionAttempt;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Reason;
@@ -61,7 +60,7 @@ class TransactionPlanTest {
     assertThat(plan.spans())
         .hasSize(64)
         .startsWith(new PartSpan(Slice.utf8(prefix + "x"), Slice.utf8(prefix + "y")));
-    assertThat(plan.refusal(true)).isNull();
+    assertThat(plan.refusal()).isNull();
   }
 
   @Test
@@ -72,10 +71,10 @@ class TransactionPlanTest {
     assertThat(two.spans())
         .startsWith(
             new PartSpan(TransactionPlan.slice(keys.get(0)), TransactionPlan.slice(keys.get(0))));
-    assertThat(two.refusal(true)).isNull();
-    assertThat(TransactionPlanner.ofReads(map(keys), keys).refusal(true)).isNull();
+    assertThat(two.refusal()).isNull();
+    assertThat(TransactionPlanner.ofReads(map(keys), keys).refusal()).isNull();
     List<ByteString> more = keys(100, i -> LONG + (100 + i));
-    assertThat(TransactionPlanner.ofReads(map(more), more).refusal(true).getReason())
+    assertThat(TransactionPlanner.ofReads(map(more), more).refusal().getReason())
         .isEqualTo(Reason.BATCH_TOO_LARGE);
   }
 
@@ -87,25 +86,6 @@ class TransactionPlanTest {
     assertThat(plan.prepare(ATTEMPT, 0, false).spans()).hasSize(65);
     assertThat(plan.prepare(ATTEMPT, 64, false).spans())
         .containsExactly(plan.spans().get(0), plan.spans().get(64));
-    assertThat(plan.refusal(false).getReason()).isEqualTo(Reason.UNSUPPORTED);
-  }
-
-  @Test
-  void duringAnUpgradeNoStepHasANewFormat() {
-    List<ByteString> keys = keys(Integer::toString);
-    ShardMap old =
-        ShardMap.fromProto(
-            map(keys).toProto().toBuilder().setFeatureLevel(FeatureLevel.PREVIOUS).build());
-    WriteRequest.Builder batch = WriteRequest.newBuilder();
-    keys.forEach(key -> batch.addMutationsBuilder().getPutBuilder().setKey(key));
-    TransactionPlan plan = TransactionPlanner.ofBatch(old, batch.build());
-
-    assertThat(plan.refusal(false)).isNull();
-    assertThat(plan.prepare(ATTEMPT, 63, false).needsOneKeySpace()).isFalse();
-
-    batch.addMutationsBuilder().getDeleteRangeBuilder().setStart(keys.get(0)).setEnd(keys.get(2));
-    assertThat(TransactionPlanner.ofBatch(old, batch.build()).refusal(false).getMessage())
-        .endsWith("finish the upgrade");
   }
 
   @Test

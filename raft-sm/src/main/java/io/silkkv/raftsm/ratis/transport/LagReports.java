@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds a follower's {@link ApplyLag.Report} to its replies: to that of each heartbeat, and to any
- * other if the report has changed. Ratis skips the field, and 0.5.0 its pairs. Thread-safe.
+ * other if the report has changed. Ratis skips the field. Thread-safe.
  *
  * <pre>
  * field 1000 of AppendEntriesReplyProto, repeated = appliedIndex:varint lagMillis:varint bytesPerSecond:varint

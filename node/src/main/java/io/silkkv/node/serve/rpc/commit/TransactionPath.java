@@ -14,17 +14,13 @@ import io.silkkv.node.serve.transaction.Transactions;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.TransactionStep;
-import io.silkkv.router.FeatureLevel;
-import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
-import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 import java.util.concurrent.CompletableFuture;
@@ -62,34 +58,11 @@ public record TransactionPath(
     if (!locator.fits(call, map, home, homeKey)) {
       return;
     }
-    boolean oneCommand =
-        Routing.isIn(home, request) && !Transactions.needsSeveralEntries(map, request);
-    ErrorDetail tooEarly = FeatureLevel.isCurrent(map) ? null : duringUpgrade(call, oneCommand);
-    if (tooEarly != null) {
-      locator.refreshSoon();
-      locator.notServed(call, home.shardId(), tooEarly);
-    } else if (oneCommand) {
+    if (Routing.isIn(home, request) && !Transactions.needsSeveralEntries(map, request)) {
       writes.write(call, home);
     } else if (coordinates(call, home)) {
       answer(call, home, transactions.commit(calls.partsOf(call), map, request));
     }
-  }
-
-  /**
-   * Why a batch must wait until all nodes run this release; null when it need not. Until then two
-   * phases give no versions, and only callers of {@code Commit} do without them.
-   */
-  private static @Nullable ErrorDetail duringUpgrade(PendingCall call, boolean oneCommand) {
-    if (call.write().getConditionsList().stream().anyMatch(Condition::hasNoneNewer)) {
-      return Transactions.needsUpgrade("a range condition");
-    }
-    return oneCommand || call.call().hasCommit()
-        ? null
-        : KvErrors.badField(
-            Reason.CROSS_SHARD_BATCH,
-            "mutations",
-            "a write must fit one shard and one log entry until all nodes run this release:"
-                + " finish the upgrade, or use commit");
   }
 
   public void snapshotGet(PendingCall call) {

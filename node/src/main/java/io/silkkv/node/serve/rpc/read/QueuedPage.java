@@ -6,7 +6,6 @@ import io.silkkv.node.net.request.RequestClass;
 import io.silkkv.node.serve.rpc.call.PendingCall;
 import io.silkkv.node.serve.rpc.wait.CallWork;
 import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.ScanPage;
 import java.util.concurrent.Semaphore;
@@ -62,7 +61,7 @@ abstract class QueuedPage implements CallWork.Turns {
   final PageRead open(
       Replica replica, Shard shard, ReadView view, Runnable release, LongUnaryOperator millisLeft) {
     PageRead read = node.pages().begin(view, release, millisLeft, call.call().getScan(), shard);
-    if (FeatureLevel.isCurrent(node.work().locator().map()) && replica.engine().keepsVersions()) {
+    if (replica.engine().keepsVersions()) {
       read.tellSequence(view.sequence());
     }
     return read;

@@ -12,7 +12,6 @@ import io.silkkv.node.serve.rpc.view.SliceRanges;
 import io.silkkv.node.serve.rpc.view.ViewPath;
 import io.silkkv.node.serve.rpc.wait.CallWork;
 import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Shard;
@@ -126,7 +125,7 @@ public final class ScanPath {
    * locked its keys since the scan began to wait may be missing, beside a write that followed it.
    */
   private boolean lacksNoCommit(PendingCall call, ReadSite site, Shard shard, ReadView view) {
-    if (site.maxAge() != null || !FeatureLevel.isCurrent(locator.map())) {
+    if (site.maxAge() != null) {
       return true;
     }
     Replica replica = site.replica();

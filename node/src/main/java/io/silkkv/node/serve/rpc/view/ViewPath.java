@@ -8,7 +8,6 @@ import io.silkkv.node.serve.rpc.call.PendingCall;
 import io.silkkv.node.serve.rpc.call.StreamCalls;
 import io.silkkv.node.serve.rpc.route.Forwarder;
 import io.silkkv.node.serve.rpc.wait.CallWork;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.OpenViewResponse;
@@ -63,7 +62,7 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
       views.giveBack(kept);
     }
     GrowingView view = new GrowingView(calls, call.arrivalNanos());
-    if (keeps(call, view, "a view")) {
+    if (keeps(call, view)) {
       views.giveBack(view);
       call.answer(opened(view.id()));
     }
@@ -80,7 +79,7 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
   /** Answers the first page of a snapshot scan for which one pin of one shard will not do. */
   public void beginScan(PendingCall call) {
     ScanView view = new ScanView(calls, call.arrivalNanos());
-    if (keeps(call, view, "a snapshot scan across shards")) {
+    if (keeps(call, view)) {
       serve(
           call,
           view,
@@ -96,14 +95,7 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
     }
   }
 
-  private boolean keeps(PendingCall call, View view, String what) {
-    if (!FeatureLevel.isCurrent(calls.map().get())) {
-      call.fail(
-          KvErrors.refused(
-              Reason.UNSUPPORTED,
-              what + " needs all nodes to run this release: finish the rolling upgrade first"));
-      return false;
-    }
+  private boolean keeps(PendingCall call, View view) {
     boolean kept = views.keep(view, call.owner(), call.header().getUser());
     if (!kept) {
       call.fail(CallErrors.tooManyViews());

@@ -17,7 +17,6 @@ import io.silkkv.raftsm.propose.EntryTimes;
 import io.silkkv.raftsm.propose.ProposalException;
 import io.silkkv.raftsm.propose.TimedOutcome;
 import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.Shard;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -65,8 +64,7 @@ public class WriteProposer {
   /** Makes the command of a held call, and proposes it now or once its keys are unlocked. */
   protected void begin(PendingCall call, Shard shard, Replica replica) {
     Command asked = meantFor(replica, WriteCommands.ofBatch(call.write()));
-    Command command =
-        asked.touches() && FeatureLevel.isCurrent(locator.map()) ? asked.reportingTouches() : asked;
+    Command command = asked.touches() ? asked.reportingTouches() : asked;
     // A retry has mostly met a lock before. Another entry would only say so again.
     if (call.retries() > 0 && !replica.locks().isEmpty()) {
       whenUnlocked(call, shard, replica, command);

@@ -3,10 +3,8 @@ package io.silkkv.node.serve.rpc.write;
 import io.silkkv.node.serve.rpc.call.PendingCall;
 import io.silkkv.node.serve.rpc.route.ShardLocator;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Applied;
-import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
@@ -21,12 +19,10 @@ public final class WriteReplies {
       PendingCall call, CommandResult outcome, long shardId, ShardLocator locator) {
     switch (outcome) {
       case CommandResult.Applied applied ->
-          reply(call, consecutive(call.write(), applied.version(), locator));
+          reply(call, consecutive(call.write(), applied.version()));
       case CommandResult.Counted counted ->
           reply(
-              call,
-              consecutive(call.write(), counted.version(), locator)
-                  .addAllCounters(counted.values()));
+              call, consecutive(call.write(), counted.version()).addAllCounters(counted.values()));
       case CommandResult.Written written ->
           reply(call, placed(call.write(), written).addAllCounters(written.counters()));
       case CommandResult.Unsettled _ -> locator.awaitVersions(call, KvErrors.versionsPending());
@@ -56,16 +52,11 @@ public final class WriteReplies {
    *
    * @param last 0 after a second phase that nobody has waited for
    */
-  private static WriteResponse.Builder consecutive(
-      WriteRequest batch, long last, ShardLocator locator) {
+  private static WriteResponse.Builder consecutive(WriteRequest batch, long last) {
     int count = batch.getMutationsCount();
     WriteResponse.Builder response =
         WriteResponse.newBuilder().setApplied(true).setVersion(count == 0 ? 0 : last);
-    // A touch that finds no key takes no sequence, and only an upgraded cluster reports that.
-    if (last != 0
-        && KeyVersions.areWanted(batch)
-        && (FeatureLevel.isCurrent(locator.map())
-            || batch.getMutationsList().stream().noneMatch(Mutation::hasTouch))) {
+    if (last != 0 && KeyVersions.areWanted(batch)) {
       KeyVersions.add(batch, LongStream.rangeClosed(last - count + 1, last).toArray(), response);
     }
     return response;

@@ -49,7 +49,6 @@ class UpgradeIT {
     ClusterRequest request = ClusterRequest.exactly(3, TestPorts.inARow(30), 1);
     try (TestCluster cluster =
         SampleFeatures.start(dir.resolve("cluster"), request, install(PREVIOUS.launcher()))) {
-      awaitFeatures(cluster);
       SampleRecording recording = new SampleRecording(cluster);
       recording.writeSlowCall();
       SampleLevelSeven sample = new SampleLevelSeven(cluster);
@@ -87,7 +86,7 @@ class UpgradeIT {
 
       install(PREVIOUS.launcher());
       stop(cluster, "n1");
-      assertThatThrownBy(() -> cluster.restart("n1")).hasMessageContaining("feature level 9");
+      assertThatThrownBy(() -> cluster.restart("n1")).hasMessageContaining("feature level 10");
 
       install(current);
       cluster.killAll();
@@ -111,14 +110,16 @@ class UpgradeIT {
   @Test
   @Tag("soak")
   void nodesThatMeetTooOldAReleaseSaySoAndHarmNothing() throws Exception {
-    Launcher old = Release.SIXTH.launcher();
+    Launcher old = Release.SEVENTH.launcher();
     Launcher current = TestCluster.launcher();
-    try (TestCluster cluster = oldCluster(Release.SIXTH, List.of())) {
+    try (TestCluster cluster = oldCluster(Release.SEVENTH, List.of())) {
+      // That release raises the level of a new cluster after it is ready.
+      TestCluster.within(SETTLE_LIMIT).until(() -> map(cluster).featureLevel() == 8);
       SampleData.write(cluster);
       stop(cluster, "n1");
       install(current);
       assertThatThrownBy(() -> cluster.restart("n1"))
-          .hasMessageContainingAll("exit code 2", "runs release 0.4.0", "Stop all older nodes");
+          .hasMessageContainingAll("exit code 2", "runs release 0.5.0", "Stop all older nodes");
       install(old);
       cluster.restart("n1");
       SampleData.assertWhole(cluster);
@@ -136,9 +137,9 @@ class UpgradeIT {
       cluster.node("n3").start(List.of());
       TestCluster.within(SETTLE_LIMIT)
           .until(() ->
-              cluster.logged("n1", "runs release 0.4.0")
-                  && cluster.logged("n2", "runs release 0.4.0"));
-      Invocation.silkkv("status", cluster).ends(3, "node n3 runs a release before 0.5.0");
+              cluster.logged("n1", "runs release 0.5.0")
+                  && cluster.logged("n2", "runs release 0.5.0"));
+      Invocation.silkkv("status", cluster).ends(3, "node n3 runs a release before 0.6.0");
 
       install(current);
       stop(cluster, "n1");
@@ -199,16 +200,8 @@ class UpgradeIT {
 
   private TestCluster oldCluster(Release release, List<String> settings) throws Exception {
     ClusterRequest request = ClusterRequest.exactly(3, TestPorts.inARow(30), 1);
-    TestCluster cluster =
-        TestCluster.start(dir.resolve("cluster"), request, install(release.launcher()), settings);
-    awaitFeatures(cluster);
-    return cluster;
-  }
-
-  /** Up to 0.5.0, a new cluster raises its level after it is ready. */
-  private static void awaitFeatures(TestCluster cluster) {
-    TestCluster.within(SETTLE_LIMIT)
-        .until(() -> map(cluster).featureLevel() == FeatureLevel.PREVIOUS);
+    return TestCluster.start(
+        dir.resolve("cluster"), request, install(release.launcher()), settings);
   }
 
   private static ShardMap map(TestCluster cluster) {

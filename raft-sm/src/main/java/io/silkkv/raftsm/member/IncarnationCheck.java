@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps Raft apart from the nodes of a cluster that was founded from the same settings. Those have
  * the same group ids, peer ids and first terms, so Raft would take their entries for its own. Each
- * request and answer therefore names the incarnation id of its sender. A release before 0.5.0 names
- * none, so the same rule keeps it out.
+ * request and answer therefore names the incarnation id of its sender. Nodes of too old a release
+ * are kept out too: they name none, or are {@linkplain #excludes excluded}.
  *
  * <p>Called from any thread; must return fast.
  */
@@ -30,9 +30,7 @@ public interface IncarnationCheck {
   /** This node's incarnation id; null while it has none. Once there, it never changes. */
   @Nullable UUID own();
 
-  /**
-   * Whether nothing is sent to a peer: it is of another incarnation, or too old to refuse a call.
-   */
+  /** Whether nothing passes to or from a peer: it is of another incarnation, or too old. */
   boolean excludes(String peerId);
 
   /**

@@ -3,6 +3,7 @@ package io.silkkv.raftsm.ratis.transport;
 import io.silkkv.raftsm.member.IncarnationCheck;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.CallCredentials;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
@@ -61,7 +62,7 @@ final class IncarnationGuard implements ServerInterceptor {
               }
             },
             headers);
-    return named == null ? new Unnamed<>(service, call) : service;
+    return new Incoming<>(service, call, named != null);
   }
 
   /** Begins as {@link WrongPeer} expects, because the name may lead elsewhere by now. */
@@ -74,16 +75,21 @@ final class IncarnationGuard implements ServerInterceptor {
     call.close(Status.UNAVAILABLE.withDescription(WrongPeer.REFUSAL + self + why), new Metadata());
   }
 
-  /** A call without a incarnation id, which ends once this node has one. */
-  private final class Unnamed<Q> extends SimpleForwardingServerCallListener<Q> {
+  /**
+   * A call that ends once its sender is excluded. If it names no incarnation id, it also ends once
+   * this node has one.
+   */
+  private final class Incoming<Q> extends SimpleForwardingServerCallListener<Q> {
     private final ServerCall<Q, ?> call;
+    private final boolean named;
 
     /** Confined to the call's callbacks, which do not overlap. */
     private boolean refused;
 
-    Unnamed(ServerCall.Listener<Q> service, ServerCall<Q, ?> call) {
+    Incoming(ServerCall.Listener<Q> service, ServerCall<Q, ?> call, boolean named) {
       super(service);
       this.call = call;
+      this.named = named;
     }
 
     @Override
@@ -91,9 +97,14 @@ final class IncarnationGuard implements ServerInterceptor {
       if (refused) {
         return;
       }
-      refused = !check.admits(null);
-      if (refused) {
+      RaftRpcRequestProto request = VoteGuard.request(message);
+      String sender = request == null ? null : request.getRequestorId().toStringUtf8();
+      if (!named && !check.admits(null)) {
+        refused = true;
         refuse(call);
+      } else if (sender != null && check.excludes(sender)) {
+        refused = true;
+        call.close(foreign(sender), new Metadata());
       } else {
         super.onMessage(message);
       }

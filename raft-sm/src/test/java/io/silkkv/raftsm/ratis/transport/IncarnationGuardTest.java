@@ -77,6 +77,11 @@ class IncarnationGuardTest {
     assertUnheard(new Check(FIRST, Map.of("n2", SECOND)), null);
   }
 
+  @Test
+  void anExcludedPeerIsNotHeardThoughItNamesTheRightIncarnation() {
+    assertUnheard(new Check(FIRST), new Check(FIRST, Map.of("n1", SECOND)));
+  }
+
   private void assertUnheard(@Nullable Check caller, @Nullable Check voter) {
     assertThatThrownBy(() -> ask(caller, voter))
         .isInstanceOf(StatusRuntimeException.class)

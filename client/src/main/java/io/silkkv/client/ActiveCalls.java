@@ -147,11 +147,6 @@ final class ActiveCalls implements WriteOrder.Calls {
       context.windows().abandoned(attempt);
       operation.endAttempt();
     }
-    Attempt hedge = operation.hedge();
-    if (hedge != null) {
-      hedge.stream().abandon(hedge);
-      operation.setHedge(null);
-    }
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
       context.sessions().finish(write.ticket());
     }

@@ -70,7 +70,7 @@ final class Attempt {
     return window;
   }
 
-  /** Takes a place in its window. A hedge needs none. */
+  /** Takes a place in its window. */
   void enterWindow() {
     ahead = window.enter();
   }
@@ -150,7 +150,7 @@ final class Attempt {
 
   /** Whether it has had its outcome, or needs none any more. */
   boolean hasEnded() {
-    return operation.attempt() != this && operation.hedge() != this;
+    return operation.attempt() != this;
   }
 
   /** Whether nobody waits for the reply any more. */

@@ -13,7 +13,6 @@ record CallContext(
     WriteSessions sessions,
     CallWindows windows,
     RetryBudget budget,
-    Hedges hedges,
     AttemptMonitor liveness) {
 
   /** The client's clock, in nanoseconds. */

@@ -69,24 +69,14 @@ final class CallSender {
     }
     Attempt attempt =
         attempt(
-            operation, shard, nodes.choose(map, shard, operation), operation.readMode(), window);
+            operation, shard, nodes.choose(map, shard, operation), window);
     attempt.enterWindow();
     operation.begin(attempt);
     attempt.stream().send(attempt);
-    context.hedges().began(attempt);
   }
 
-  /** Sends a slow read to a second node. Only the budget bounds that, and no limit of calls. */
-  void hedge(Attempt slow, NodeInfo node) {
-    Operation<?> read = slow.operation();
-    Attempt hedge =
-        attempt(read, slow.shard(), node, read.readMode().atAnyReplica(), slow.window());
-    read.setHedge(hedge);
-    hedge.stream().send(hedge);
-  }
-
-  private Attempt attempt(
-      Operation<?> operation, Shard shard, NodeInfo node, ReadMode mode, CallWindow window) {
+  private Attempt attempt(Operation<?> operation, Shard shard, NodeInfo node, CallWindow window) {
+    ReadMode mode = operation.readMode();
     long now = context.now();
     String address = context.streams().allowedFor(context.routes().address(node));
     long timeout = context.liveness().timeoutNanos(operation, window, now);

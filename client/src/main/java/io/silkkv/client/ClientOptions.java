@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param maxInFlightBytes keys and values of those calls, and pages that scans wait for
  * @param waitForRoom whether asynchronous calls wait at those limits
  * @param bulk how scans and large calls travel
- * @param hedgePercent most hedges per hundred reads
  * @param background whether calls yield to those of other clients
  * @param threads how many I/O threads share the calls
  * @param hooks the application's code
@@ -36,7 +35,6 @@ record ClientOptions(
     int maxInFlightBytes,
     boolean waitForRoom,
     Bulk bulk,
-    int hedgePercent,
     boolean background,
     Threads threads,
     Hooks hooks,

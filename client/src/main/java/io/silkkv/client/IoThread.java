@@ -59,8 +59,8 @@ final class IoThread implements ActiveCalls.Owner {
     var routes = new RouteCache(endpoints, streams, sessions::retain);
     var loader =
         new MapLoader(endpoints, routes, streams, loop, nanoTime, retryPolicy, this::dispatch);
-    var nodes = new NodeSelector(routes, streams, nanoTime);
-    var budget = new RetryBudget(options.maxInFlightCalls(), options.hedgePercent(), nanoTime);
+    var nodes = new NodeSelector(routes, streams);
+    var budget = new RetryBudget(options.maxInFlightCalls(), nanoTime);
     this.context =
         new CallContext(
             loop,
@@ -72,8 +72,6 @@ final class IoThread implements ActiveCalls.Owner {
             sessions,
             new CallWindows(options.attemptNanos(), loop, nanoTime, this::dispatch),
             budget,
-            new Hedges(
-                options.hedgePercent() > 0, budget, nodes, nanoTime, loop::schedule, this::hedge),
             new AttemptMonitor(options, streams, routes, loader));
     this.calls = new ActiveCalls(context, limit, this);
     this.sender = new CallSender(context, calls, nodes);
@@ -130,10 +128,6 @@ final class IoThread implements ActiveCalls.Owner {
   @Override
   public void dispatch(Operation<?> operation) {
     sender.dispatch(operation);
-  }
-
-  private void hedge(Attempt slow, NodeInfo node) {
-    sender.hedge(slow, node);
   }
 
   @Override

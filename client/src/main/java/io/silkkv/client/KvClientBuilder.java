@@ -41,7 +41,6 @@ public final class KvClientBuilder {
   private int maxInFlightBytes = 64 << 20;
   private int largeWindowBytes = 1 << 20;
   private boolean bulkApart = true;
-  private int hedgePercent = 5;
   private ClientOptions.Threads threads =
       new ClientOptions.Threads(
           Math.min(MAX_IO_THREADS, Runtime.getRuntime().availableProcessors() / 2), true);
@@ -235,20 +234,6 @@ public final class KvClientBuilder {
   }
 
   /**
-   * The most gets and batch gets, in percent, that are also sent to a second replica because they
-   * take longer than the recent p95 and 5 ms; default 5, and 0 turns hedging off. The first answer
-   * counts, and is as fresh as the {@link ReadMode} promises.
-   */
-  public KvClientBuilder hedgePercent(int percent) {
-    if (percent < 0 || percent > 100) {
-      throw new IllegalArgumentException(
-          "the share of hedged reads must be 0 (off) to 100 percent but is " + percent);
-    }
-    hedgePercent = percent;
-    return this;
-  }
-
-  /**
    * Where the futures of {@link AsyncKvClient} are completed, and so where their dependent actions
    * run. By default the client has threads for that, and adds more while actions block.
    */
@@ -260,7 +245,7 @@ public final class KvClientBuilder {
   /**
    * Whether its calls yield to those of other clients; default false. They run at full speed while
    * the nodes have nothing else to do, and slowly otherwise. The defaults of {@link #deadline} and
-   * {@link #attemptTimeout} are then ten times as long, and reads are not hedged. Locks and
+   * {@link #attemptTimeout} are then ten times as long. Locks and
    * ephemeral keys are still taken and renewed in the foreground.
    */
   public KvClientBuilder background(boolean yields) {
@@ -328,7 +313,6 @@ public final class KvClientBuilder {
         maxInFlightBytes,
         waitForRoom,
         new ClientOptions.Bulk(largeWindowBytes, bulkApart),
-        background ? 0 : hedgePercent,
         background,
         threads,
         new ClientOptions.Hooks(callbackExecutor, listener, traceIds),

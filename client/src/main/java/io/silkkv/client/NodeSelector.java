@@ -19,19 +19,13 @@ import org.jspecify.annotations.Nullable;
  * the I/O thread.
  */
 final class NodeSelector {
-  /** A node that is silent for so long gets no hedges, which would pile up in its stream. */
-  private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
   private final RouteCache routes;
   private final NodeStreams streams;
-  private final LongSupplier nanoTime;
   private int readRotation;
-  private int hedgeRotation;
 
-  NodeSelector(RouteCache routes, NodeStreams streams, LongSupplier nanoTime) {
+  NodeSelector(RouteCache routes, NodeStreams streams) {
     this.routes = routes;
     this.streams = streams;
-    this.nanoTime = nanoTime;
   }
 
   /** The node to send a call to. */
@@ -125,32 +119,6 @@ final class NodeSelector {
       }
     }
     return best == null ? known.node(replicas.get(0).nodeId()) : best;
-  }
-
-  /**
-   * The node to send a hedge to: of the allowed replicas that answer, the one with the least calls
-   * in flight; between equals round-robin decides. Null when there is none.
-   */
-  @Nullable NodeInfo chooseSecond(Shard shard, Predicate<String> allowed) {
-    ShardMap known = routes.map();
-    if (known == null) {
-      return null;
-    }
-    long silentSince = nanoTime.getAsLong() - SILENCE_NANOS;
-    List<NodeInfo> nodes = new ArrayList<>();
-    for (ReplicaRef replica : shard.replicas()) {
-      NodeInfo node = known.findNode(replica.nodeId());
-      if (node != null
-          && allowed.test(node.nodeId())
-          && streams.isUsable(routes.address(node))
-          && !streams.isSilentSince(routes.address(node), silentSince)) {
-        nodes.add(node);
-      }
-    }
-    Collections.rotate(nodes, hedgeRotation++);
-    return nodes.stream()
-        .min(Comparator.comparingInt(node -> streams.outstanding(routes.address(node))))
-        .orElse(null);
   }
 
   /** Lower is better. The weightiest penalty is in the highest bits. */

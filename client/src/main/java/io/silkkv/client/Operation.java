@@ -42,7 +42,6 @@ abstract class Operation<T> {
   private boolean paidToken;
   private @Nullable ErrorDetail lastFailure;
   private @Nullable Attempt attempt;
-  private @Nullable Attempt hedge;
   private @Nullable String avoidedNode;
   private ReadMode readMode = ReadMode.LEADER;
 
@@ -275,17 +274,6 @@ abstract class Operation<T> {
 
   final void endAttempt() {
     attempt = null;
-  }
-
-  /**
-   * This read's attempt at a second replica, while it is under way. It outlasts a failed attempt.
-   */
-  final @Nullable Attempt hedge() {
-    return hedge;
-  }
-
-  final void setHedge(@Nullable Attempt second) {
-    hedge = second;
   }
 
   /** Notes a failed attempt and what it may have done. */

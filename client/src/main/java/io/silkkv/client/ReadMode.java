@@ -6,7 +6,7 @@ import java.util.Objects;
 
 /** How fresh reads must be, and so who may answer them. See {@link KvClient#reading}. Immutable. */
 public final class ReadMode {
-  /** Linearizable, by the leader, unless a slow get is hedged: the default. */
+  /** Linearizable, by the leader: the default. */
   public static final ReadMode LEADER = new ReadMode(Kind.LEADER, Duration.ZERO);
 
   /**
@@ -47,11 +47,6 @@ public final class ReadMode {
 
   Kind kind() {
     return kind;
-  }
-
-  /** This consistency, from a replica that need not lead. */
-  ReadMode atAnyReplica() {
-    return spreads() ? this : ANY_REPLICA;
   }
 
   /** Whether replicas that do not lead may answer. */

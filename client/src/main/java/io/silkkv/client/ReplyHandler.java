@@ -72,14 +72,8 @@ final class ReplyHandler implements NodeStream.Replies {
   }
 
   private void attemptFailed(Attempt attempt, ErrorDetail failure) {
-    Operation<?> operation = attempt.operation();
     context.windows().failed(attempt, failure);
     context.streams().unserved(attempt, failure.getReason());
-    context.hedges().failed(attempt, failure);
-    if (attempt == operation.hedge()) {
-      operation.setHedge(null);
-      return;
-    }
     retries.after(attempt, failure);
   }
 

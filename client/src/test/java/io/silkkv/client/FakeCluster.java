@@ -99,10 +99,9 @@ final class FakeCluster implements AutoCloseable {
     return withUsualTimeouts().deadline(PATIENT).attemptTimeout(PATIENT);
   }
 
-  /** Without hedges or further threads, by which the machine's speed would decide who is asked. */
+  /** Without further threads, by which the machine's speed would decide who is asked. */
   KvClientBuilder withUsualTimeouts() {
     return KvClient.builder()
-        .hedgePercent(0)
         .ioThreads(1)
         .endpoints(nodes.stream().map(FakeNode::address).toList());
   }

@@ -63,7 +63,7 @@ class KvClientBalancerTest {
 
   private KvClient client(String endpoints, boolean only) {
     return cluster.client(
-        KvClient.builder().endpoint(endpoints).endpointsOnly(only).hedgePercent(0), nanos::get);
+        KvClient.builder().endpoint(endpoints).endpointsOnly(only), nanos::get);
   }
 
   private StreamReply.Builder refuse(Reason reason) {

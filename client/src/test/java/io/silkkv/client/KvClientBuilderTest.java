@@ -48,8 +48,6 @@ class KvClientBuilderTest {
         .hasMessageContaining("attempt timeout");
     assertThatThrownBy(() -> builder.maxInFlightCalls(0)).hasMessageContaining("is 0");
     assertThatThrownBy(() -> builder.maxInFlightBytes(1024)).hasMessageContaining("is 1024");
-    assertThatThrownBy(() -> builder.hedgePercent(-1)).hasMessageContaining("is -1");
-    assertThatThrownBy(() -> builder.hedgePercent(101)).hasMessageContaining("is 101");
     assertThatThrownBy(() -> builder.largeWindowBytes(0)).hasMessageContaining("is 0");
   }
 
@@ -58,7 +56,6 @@ class KvClientBuilderTest {
     KvClientBuilder builder = KvClient.builder().endpoint("localhost:7400").background(true);
     assertThat(builder.options().deadlineNanos()).isEqualTo(Duration.ofSeconds(50).toNanos());
     assertThat(builder.options().attemptNanos()).isEqualTo(Duration.ofSeconds(20).toNanos());
-    assertThat(builder.options().hedgePercent()).isZero();
     assertThat(builder.deadline(Duration.ofSeconds(3)).options().deadlineNanos())
         .isEqualTo(Duration.ofSeconds(3).toNanos());
   }

@@ -48,7 +48,7 @@ class KvClientRoutingTest {
     cluster.forwarding(true);
     AtomicLong now = new AtomicLong();
     KvClientBuilder builder =
-        KvClient.builder().hedgePercent(0).endpoint(other.address()).deadline(FakeCluster.PATIENT);
+        KvClient.builder().endpoint(other.address()).deadline(FakeCluster.PATIENT);
     try (KvClient misled = cluster.client(builder, now::get)) {
       while (other.opened() < 2) {
         assertThat(misled.get("a")).isEmpty();

@@ -61,7 +61,6 @@ public final class Application {
     }
     settings
         .attemptTimeout(world.between(200, 2_000))
-        .hedgePercent(world.any(List.of(0, 5, 20)))
         .background(world.random().nextInt(4) == 0)
         .bulkApart(world.random().nextBoolean());
     int messagesPerStall = world.any(List.of(30, 300));

@@ -327,7 +327,7 @@ public final class KvClient implements AutoCloseable {
    * The first entries of a range, and a token for {@link ScanOptions#after} if there are more. A
    * page also ends with the entry that reaches 4 MiB.
    *
-   * @param options without a limit
+   * @param options without a limit or a snapshot
    * @param size the most entries, 1 or more
    */
   public KvPage page(ScanOptions options, int size) {

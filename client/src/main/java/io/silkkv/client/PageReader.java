@@ -24,7 +24,7 @@ final class PageReader {
   private long bytes;
 
   /**
-   * @throws KvException.InvalidRequest for a size below 1, or options with a limit
+   * @throws KvException.InvalidRequest for a size below 1, or options with a limit or a snapshot
    */
   PageReader(ScanOptions options, int size) {
     if (size < 1) {
@@ -32,6 +32,11 @@ final class PageReader {
     }
     if (options.limit() != 0) {
       throw refused("limit", "a page is limited by its size: leave limit(...) out");
+    }
+    if (options.isSnapshot()) {
+      throw refused(
+          "snapshot",
+          "a page's token keeps no snapshot: leave snapshot() out, or read all entries in one scan");
     }
     this.options = options;
     this.size = size;

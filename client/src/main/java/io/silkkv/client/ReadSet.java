@@ -38,8 +38,11 @@ final class ReadSet {
   private final KeySpans spansRead = new KeySpans();
   private long scannedBytes;
 
-  /** Each page and each single key shows a moment of its own. */
-  private int moments;
+  /** The pages and single keys that were fetched. */
+  private int answers;
+
+  /** Whether a page may lack a commit that was before a write which it shows. */
+  private boolean mayBeTorn;
 
   private record Stored(Optional<KvEntry> entry, boolean hasValue) {}
 
@@ -53,14 +56,16 @@ final class ReadSet {
   }
 
   void add(ByteString key, Optional<KvEntry> entry) {
-    moments++;
+    answers++;
     learn(key, new Stored(entry, true));
   }
 
   /** Takes the entries of a page that covers a span. */
-  void add(KeySpan span, long sequence, List<KvEntry> entries, boolean withValues) {
-    moments++;
-    for (KvEntry entry : entries) {
+  void add(KeySpan span, ScanPageOperation.Page page, boolean withValues) {
+    answers++;
+    mayBeTorn |= !page.oneMoment();
+    long sequence = page.sequence().orElseThrow();
+    for (KvEntry entry : page.entries()) {
       if (learn(ByteString.copyFrom(entry.key()), new Stored(Optional.of(entry), withValues))) {
         scannedBytes += entry.key().length + entry.value().length;
       }
@@ -146,7 +151,7 @@ final class ReadSet {
 
   /** Whether all that was read is known to have been true together. */
   boolean isOneMoment() {
-    return hasScanned() ? moments == 1 : keysRead.size() <= 1;
+    return hasScanned() ? answers == 1 && !mayBeTorn : keysRead.size() <= 1;
   }
 
   /** Adds the conditions that hold exactly if all that was read is unchanged. */

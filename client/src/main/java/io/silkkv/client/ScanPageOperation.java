@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a scan: entries of one shard at one moment. Each attempt asks for the part of the
+ * One page of a scan: entries of one shard. Each attempt asks for the part of the
  * range that lies in the shard where the scan stands by the map of that moment, so a scan goes on
  * over splits and changes of leaders. A snapshot is of the whole range, so it is asked for as that.
  */
@@ -36,11 +36,12 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
    *
    * @param entries in the order of the scan
    * @param next where the scan goes on; null when it is at its end
-   * @param view what the next page reads; null when it reads the state of its own moment
+   * @param view what the next page reads; null when it reads the newest state
    * @param keys how many it covers, as entries or counted
    * @param leaseMillis how long the node keeps the view without a call
    * @param sequence whatever is written later in its range gets a higher version; empty from a node
    *     that cannot check that
+   * @param oneMoment whether the node says that the page is as good as a snapshot of its keys
    */
   record Page(
       List<KvEntry> entries,
@@ -48,7 +49,8 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
       @Nullable Range next,
       @Nullable PinnedView view,
       int leaseMillis,
-      OptionalLong sequence) {}
+      OptionalLong sequence,
+      boolean oneMoment) {}
 
   /** What is left to scan; a null end is no bound. */
   record Range(ByteString start, @Nullable ByteString end) {}
@@ -132,7 +134,8 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
         page.getMore() ? after(page.getResumeKey()) : afterShard(),
         page.hasView() ? page.getView() : null,
         page.getLeaseMillis(),
-        page.hasSequence() ? OptionalLong.of(page.getSequence()) : OptionalLong.empty());
+        page.hasSequence() ? OptionalLong.of(page.getSequence()) : OptionalLong.empty(),
+        page.getOneMoment());
   }
 
   /** A view shows its keys as they were, whatever became of their shards. */

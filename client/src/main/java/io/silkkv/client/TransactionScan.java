@@ -112,7 +112,7 @@ final class TransactionScan {
       KeySpan left = KeySpan.of(next.start(), next.end());
       covered = rest.upTo(reverse ? left.end() : left.start(), reverse);
     }
-    reads.add(covered, page.sequence().getAsLong(), found, withValues);
+    reads.add(covered, page, withValues);
   }
 
   /** Takes the entries of a known span, and returns the part that it passed before the limit. */

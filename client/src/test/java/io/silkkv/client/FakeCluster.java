@@ -462,7 +462,7 @@ final class FakeCluster implements AutoCloseable {
     }
     long most = scan.getLimit() == 0 ? pageEntries : Math.min(pageEntries, scan.getLimit());
     ScanPage.Builder page = ScanPage.newBuilder();
-    page.setSequence(version);
+    page.setSequence(version).setOneMoment(true);
     for (Map.Entry<ByteString, GetResponse> found : range.entrySet()) {
       if (page.getEntriesCount() == most) {
         page.setMore(scan.getLimit() == 0 || most < scan.getLimit());

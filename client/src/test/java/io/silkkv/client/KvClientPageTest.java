@@ -134,6 +134,12 @@ class KvClientPageTest {
     refused(ORDERS.limit(5), "leave limit(...) out");
   }
 
+  @Test
+  void pagesCannotBeASnapshot() {
+    refused(ORDERS.snapshot(), "leave snapshot() out");
+    refused(ORDERS.snapshotUntilClosed(), "leave snapshot() out");
+  }
+
   private void refused(ScanOptions options, String why) {
     assertThatThrownBy(() -> client.page(options, 2))
         .isInstanceOf(KvException.InvalidRequest.class)

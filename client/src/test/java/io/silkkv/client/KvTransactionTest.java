@@ -10,6 +10,11 @@ import io.silkkv.v1.Applied;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
 import java.lang.management.ManagementFactory;
+import com.google.protobuf.ByteString;
+import io.silkkv.v1.Entry;
+import io.silkkv.v1.OpenViewResponse;
+import io.silkkv.v1.ScanPage;
+import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -298,6 +303,31 @@ class KvTransactionTest {
     });
 
     assertThat(cluster.calls()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLonePageThatMayLackACommitIsChecked(Way way) {
+    cluster.put("shop/order", "1");
+    cluster.put("shop/paid", "1");
+    Entry paid =
+        Entry.newBuilder()
+            .setKey(ByteString.copyFromUtf8("shop/paid"))
+            .setVersion(client.get("shop/paid").orElseThrow().version())
+            .build();
+    ScanPage torn = ScanPage.newBuilder().addEntries(paid).setSequence(0).build();
+    var opened = OpenViewResponse.newBuilder().setLeaseMillis(30_000);
+    opened.getViewBuilder().setNodeId("n1").setId(1);
+    cluster.script((_, call) ->
+        switch (call.getCallCase()) {
+          case SCAN -> call.getScan().hasView() ? null : StreamReply.newBuilder().setScan(torn);
+          case OPEN_VIEW -> StreamReply.newBuilder().setOpenView(opened);
+          default -> null;
+        });
+
+    List<KvEntry> seen = way.transact(client, tx -> tx.scan(ScanOptions.prefix("shop/")));
+
+    assertThat(seen).extracting(KvEntry::keyText).containsExactly("shop/order", "shop/paid");
   }
 
   @Test

@@ -137,6 +137,10 @@ final class KvScanCommand implements Callable<Integer> {
     if (page != null && (count || limit != 0)) {
       throw new OpsException(ExitCode.BAD_INPUT, "give --page without --limit and --count");
     }
+    if (page != null && snapshot) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "a page's token keeps no snapshot: give --page or --snapshot");
+    }
     ScanOptions options =
         ScanOptions.prefix(bytes(prefix).toByteArray())
             .from(bytes(start).toByteArray())

@@ -36,6 +36,9 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import io.silkkv.v1.ReadMode;
 
 /** Scans whose pages show one state. Shard 2 (up to "m") is led by n1, shard 3 by n3. */
 class ScanViewTest {
@@ -250,7 +253,25 @@ class ScanViewTest {
   }
 
   @Test
-  void aSnapshotWaitsForALockThatCameJustBeforeItsPin() throws Exception {
+  void aPageSaysWhetherALockCameWhileItWaited() throws Exception {
+    assertThat(page(stream, scan("k", "l").toBuilder()).getOneMoment()).isTrue();
+
+    lockJustBeforeTheNextRead();
+    assertThat(page(stream, scan("k", "l").toBuilder()).getOneMoment()).isFalse();
+    assertThat(page(stream, scan("k", "k5").toBuilder()).getOneMoment()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"READ_LEADER", "READ_ANY_REPLICA", "READ_STALE"})
+  void aSnapshotWaitsForALockThatCameJustBeforeItsPin(ReadMode mode) throws Exception {
+    lockJustBeforeTheNextRead();
+    ScanRequest.Builder hasty = pinned("k", "l");
+    hasty.getHeaderBuilder().setTimeoutMillis(500).setRead(mode).setMaxAgeMillis(60_000);
+
+    assertThat(refusal(stream, hasty)).isEqualTo(Reason.DEADLINE_EXCEEDED);
+  }
+
+  private void lockJustBeforeTheNextRead() {
     Slice key = Slice.utf8("k5");
     var writes = List.of(PreparedWrite.of(new WriteBatch.Delete(key)));
     var spans = List.of(new PartSpan(key, key));
@@ -274,10 +295,6 @@ class ScanViewTest {
             shard.intents.put(intent);
           }
         };
-    ScanRequest.Builder hasty = pinned("k", "l");
-    hasty.getHeaderBuilder().setTimeoutMillis(500);
-
-    assertThat(refusal(stream, hasty)).isEqualTo(Reason.DEADLINE_EXCEEDED);
   }
 
   @Test

@@ -121,13 +121,11 @@ public final class ScanPath {
   }
 
   /**
-   * Whether a state that was pinned just now has all commits that are acknowledged. One that has
-   * locked its keys since the scan began to wait may be missing, beside a write that followed it.
+   * Whether a state that was pinned just now shows one moment. A commit that holds locks in it may
+   * be missing, beside a write that followed it: the scan has not waited for later locks, nor a
+   * stale one for young ones.
    */
   private boolean lacksNoCommit(PendingCall call, ReadSite site, Shard shard, ReadView view) {
-    if (site.maxAge() != null) {
-      return true;
-    }
     Replica replica = site.replica();
     var range = SliceRanges.of(shard).intersection(SliceRanges.of(call.call().getScan()));
     return PinPath.locksOn(replica, SliceRanges.setOf(range)).isEmpty()
@@ -154,18 +152,21 @@ public final class ScanPath {
   /** The read of a first page; null if it is closed, and the call goes another way. */
   private @Nullable PageRead checked(
       PendingCall call, ReadSite site, Shard shard, ReadView view, PageRead read) {
-    boolean whole = false;
+    boolean whole;
     try {
-      whole = !call.call().getScan().getPin() || lacksNoCommit(call, site, shard, view);
-    } finally {
-      if (!whole) {
-        read.close();
-      }
+      whole = lacksNoCommit(call, site, shard, view);
+    } catch (RuntimeException e) {
+      read.close();
+      throw e;
     }
-    if (!whole) {
+    if (!call.call().getScan().getPin()) {
+      read.tellOneMoment(whole);
+    } else if (!whole) {
+      read.close();
       viewPath.beginScan(call);
       return null;
-    } else if (!mayShow(call, site, shard)) {
+    }
+    if (!mayShow(call, site, shard)) {
       read.close();
       return null;
     }

@@ -67,9 +67,7 @@ final class CallSender {
     if (operation instanceof WriteOperation<?> write && write.ticket() == null) {
       write.setTicket(context.sessions().open(shard));
     }
-    Attempt attempt =
-        attempt(
-            operation, shard, nodes.choose(map, shard, operation), window);
+    Attempt attempt = attempt(operation, shard, nodes.choose(map, shard, operation), window);
     attempt.enterWindow();
     operation.begin(attempt);
     attempt.stream().send(attempt);

@@ -1,7 +1,6 @@
 package io.silkkv.client;
 
 import io.silkkv.router.HostPort;
-import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.CloseSession;

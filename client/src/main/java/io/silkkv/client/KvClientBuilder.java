@@ -245,8 +245,8 @@ public final class KvClientBuilder {
   /**
    * Whether its calls yield to those of other clients; default false. They run at full speed while
    * the nodes have nothing else to do, and slowly otherwise. The defaults of {@link #deadline} and
-   * {@link #attemptTimeout} are then ten times as long. Locks and
-   * ephemeral keys are still taken and renewed in the foreground.
+   * {@link #attemptTimeout} are then ten times as long. Locks and ephemeral keys are still taken
+   * and renewed in the foreground.
    */
   public KvClientBuilder background(boolean yields) {
     background = yields;

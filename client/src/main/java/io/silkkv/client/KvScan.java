@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entries of a scan, page by page; the next page is fetched while the application reads the
- * present one. Only with {@link ScanOptions#snapshot} do the entries show one moment. Either way, a scan goes on when leaders change or shards split or merge.
- * Each page has the client's deadline; {@link #hasNext} and {@link #next} throw {@link KvException}
- * when one fails. Close it when you stop before its end. Not thread-safe.
+ * present one. Only with {@link ScanOptions#snapshot} do the entries show one moment. Either way, a
+ * scan goes on when leaders change or shards split or merge. Each page has the client's deadline;
+ * {@link #hasNext} and {@link #next} throw {@link KvException} when one fails. Close it when you
+ * stop before its end. Not thread-safe.
  */
 public final class KvScan implements Iterator<KvEntry>, AutoCloseable {
   private final ClientCore core;

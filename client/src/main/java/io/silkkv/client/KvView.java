@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * function has ended.
  */
 public final class KvView implements Reads {
-  private static final Page NOTHING = new Page(List.of(), 0, null, null, 0, OptionalLong.empty(), true);
+  private static final Page NOTHING =
+      new Page(List.of(), 0, null, null, 0, OptionalLong.empty(), true);
 
   private final ViewRun run;
 

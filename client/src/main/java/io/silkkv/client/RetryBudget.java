@@ -6,10 +6,10 @@ import java.util.function.LongSupplier;
 
 /**
  * Bounds the extra load that a busy cluster provokes: retries after overload and timeouts, and
- * fences. Each takes a token. Five successes earn one, and a retry or fence that succeeds gets
- * its own back, so that a burst can be finished. A few come with time, to find out whether the
- * trouble is over. Retries that follow a leader or a shard are free, because failover needs them
- * all at once.
+ * fences. Each takes a token. Five successes earn one, and a retry or fence that succeeds gets its
+ * own back, so that a burst can be finished. A few come with time, to find out whether the trouble
+ * is over. Retries that follow a leader or a shard are free, because failover needs them all at
+ * once.
  *
  * <p>A call without a token waits for one until its deadline. Confined to the I/O thread.
  */

@@ -178,10 +178,10 @@ public final class ScanOptions {
 
   /**
    * All pages show one moment, in any shards, as a {@link KvView} does; without it any two keys may
-   * be of different moments. The nodes keep that state while the scan goes on; when the application takes no
-   * entry for about the lease (30 s unless the node is told otherwise), or very much is written
-   * meanwhile, it fails with {@link KvException.ViewExpired}. Close such a scan when you stop
-   * before its end.
+   * be of different moments. The nodes keep that state while the scan goes on; when the application
+   * takes no entry for about the lease (30 s unless the node is told otherwise), or very much is
+   * written meanwhile, it fails with {@link KvException.ViewExpired}. Close such a scan when you
+   * stop before its end.
    */
   public ScanOptions snapshot() {
     return new ScanOptions(bounds, reverse, limit, keysOnly, pageBytes, Snapshot.WHILE_READ);

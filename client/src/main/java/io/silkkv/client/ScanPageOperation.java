@@ -17,9 +17,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a scan: entries of one shard. Each attempt asks for the part of the
- * range that lies in the shard where the scan stands by the map of that moment, so a scan goes on
- * over splits and changes of leaders. A snapshot is of the whole range, so it is asked for as that.
+ * One page of a scan: entries of one shard. Each attempt asks for the part of the range that lies
+ * in the shard where the scan stands by the map of that moment, so a scan goes on over splits and
+ * changes of leaders. A snapshot is of the whole range, so it is asked for as that.
  */
 final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
   private final ScanOptions options;

@@ -62,8 +62,7 @@ class KvClientBalancerTest {
   }
 
   private KvClient client(String endpoints, boolean only) {
-    return cluster.client(
-        KvClient.builder().endpoint(endpoints).endpointsOnly(only), nanos::get);
+    return cluster.client(KvClient.builder().endpoint(endpoints).endpointsOnly(only), nanos::get);
   }
 
   private StreamReply.Builder refuse(Reason reason) {

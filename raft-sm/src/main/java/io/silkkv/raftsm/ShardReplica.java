@@ -194,7 +194,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
 
   @Override
   public boolean isOverdue(long expiresAt, long arrivalNanos) {
-    return time.holdsReadOf(expiresAt, arrivalNanos) && leads();
+    return time.holdsReadOf(expiresAt, arrivalNanos);
   }
 
   @Override

@@ -120,7 +120,7 @@ public interface Replica {
   }
 
   /**
-   * Whether this replica leads, and a key that readers still see had expired when a call arrived.
+   * Whether a key that readers still see had expired when a call arrived, by this replica's clock.
    * Only a later time in the log hides the key; see {@link #logTime}.
    *
    * @param arrivalNanos by the platform's monotonic clock
@@ -128,7 +128,8 @@ public interface Replica {
   boolean isOverdue(long expiresAt, long arrivalNanos);
 
   /**
-   * Logs the shard's present time, unless that is under way. Returns at once.
+   * Logs the shard's present time, if this replica leads and that is not under way. Returns at
+   * once.
    *
    * @param logged runs on the applying thread once a time is logged, which may be one that was
    *     under way. It replaces the callback of an earlier call.

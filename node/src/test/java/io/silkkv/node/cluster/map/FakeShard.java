@@ -67,6 +67,9 @@ public final class FakeShard {
   /** How often the leader let the others know what is committed. */
   public final AtomicInteger told = new AtomicInteger();
 
+  /** The time by which keys expire. */
+  public volatile long clock;
+
   /** Bytes of all entries. */
   public volatile long loggedBytes;
 
@@ -191,12 +194,12 @@ public final class FakeShard {
 
     @Override
     public long clockMillis() {
-      return 0;
+      return clock;
     }
 
     @Override
     public boolean isOverdue(long expiresAt, long arrivalNanos) {
-      return false;
+      return expiresAt <= clock;
     }
 
     @Override

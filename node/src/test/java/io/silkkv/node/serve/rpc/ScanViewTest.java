@@ -22,6 +22,7 @@ import io.silkkv.raftsm.transaction.PreparedWrite;
 import io.silkkv.v1.Entry;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.PinnedView;
+import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReleaseViewRequest;
 import io.silkkv.v1.ScanPage;
@@ -38,7 +39,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import io.silkkv.v1.ReadMode;
 
 /** Scans whose pages show one state. Shard 2 (up to "m") is led by n1, shard 3 by n3. */
 class ScanViewTest {

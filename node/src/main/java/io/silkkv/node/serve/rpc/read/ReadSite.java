@@ -7,6 +7,7 @@ import io.silkkv.node.serve.rpc.call.PendingCall;
 import io.silkkv.node.serve.rpc.wait.OverdueKeyException;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.transaction.Locks;
+import io.silkkv.v1.ReadMode;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +26,19 @@ record ReadSite(Replica replica, @Nullable Duration maxAge, long lapsedAt) {
   /**
    * {@link Replica#millisLeft} of a key that a call has found.
    *
-   * @throws OverdueKeyException if the call is linearizable, and came after the key's end
+   * @throws OverdueKeyException if the call is for the leader or linearizable at it, and came after
+   *     the key's end
    */
   long millisLeft(PendingCall call, long expiresAt) {
-    if (expiresAt != 0 && maxAge == null && replica.isOverdue(expiresAt, call.arrivalNanos())) {
+    if (expiresAt != 0 && isLeaders(call) && replica.isOverdue(expiresAt, call.arrivalNanos())) {
       throw new OverdueKeyException(replica);
     }
     return replica.millisLeft(expiresAt);
+  }
+
+  /** A leader that was confirmed may have stepped down while the call waited for a lock or disk. */
+  private boolean isLeaders(PendingCall call) {
+    return call.header().getRead() == ReadMode.READ_LEADER || (maxAge == null && replica.leads());
   }
 
   /** Whether a key that was read before this call belongs to another shard, or may be locked. */

@@ -107,19 +107,18 @@ public final class Transactions {
                 Reason.BATCH_TOO_LARGE,
                 "mutations",
                 "too many ranges of the batch overlap across shards: join them, or split it"))
-        : run(calls, map, plan, null);
+        : run(calls, plan, null);
   }
 
   /** Coordinates a snapshot get of at least one key. */
   public CompletableFuture<Answer> snapshotGet(
       Calls.ForClient calls, ShardMap map, List<ByteString> keys) {
     SnapshotGet get = new SnapshotGet(calls, map, replicas, keys);
-    return get.run(() -> run(calls, map, TransactionPlanner.ofReads(map, keys), get::read));
+    return get.run(() -> run(calls, TransactionPlanner.ofReads(map, keys), get::read));
   }
 
   private CompletableFuture<Answer> run(
       Calls.ForClient calls,
-      ShardMap map,
       TransactionPlan plan,
       @Nullable Supplier<CompletableFuture<Answer>> read) {
     ErrorDetail refusal = plan.refusal();

@@ -17,6 +17,7 @@ import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.StreamRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Views and snapshot scans over four shards, which begin at g, m and t. */
 class ViewsTest extends ViewFixture {
   private static final List<String> ACCOUNTS = List.of("a", "c", "h", "n", "z");
+
+  /** A put takes about a tenth of this. */
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   @Override
   Layout layout() {
@@ -238,12 +242,46 @@ class ViewsTest extends ViewFixture {
 
     for (int i = 0; i < 3; i++) {
       int before = others.size();
-      long began = world.now();
-      assertThat(sum(await(scan(snapshot().setStart(bytes("h")))))).isZero();
-      // A scan takes from a few milliseconds to a second, and a put about ten.
-      long tenths = Duration.ofNanos(world.now() - began).dividedBy(Duration.ofMillis(100));
-      assertThat((long) others.size() - before).isGreaterThanOrEqualTo(tenths);
+      assertThat(sum(scanSlowly("h", others))).isZero();
+      assertThat(others.size()).isGreaterThan(before + 3);
     }
+  }
+
+  /**
+   * A snapshot scan whose reader pauses between pages, so that it lasts for many puts.
+   *
+   * @param puts must go on while the first page waits for its moment, and during each pause
+   */
+  private List<ScanPage> scanSlowly(String start, List<StreamReply> puts) {
+    List<ScanPage> pages = new ArrayList<>();
+    ScanRequest.Builder request = snapshot().setStart(bytes(start));
+    long began = world.now();
+    int before = puts.size();
+    var stream =
+        stream(
+            KvGrpc.getStreamMethod(),
+            asking(request),
+            response -> pages.add(response.getReplies(0).getScan()));
+    runUntil(() -> !pages.isEmpty());
+    assertThat((long) puts.size() - before)
+        .isGreaterThanOrEqualTo(Duration.ofNanos(world.now() - began).dividedBy(PAUSE));
+    assertThat(pages.getFirst().hasView()).isTrue();
+
+    while (pages.getLast().getMore()) {
+      int read = pages.size();
+      int earlier = puts.size();
+      world.run(PAUSE.multipliedBy(3));
+      assertThat(puts.size()).isGreaterThan(earlier + 3);
+      ScanPage last = pages.getLast();
+      stream.sendMessage(asking(request.setStart(last.getResumeKey()).setView(last.getView())));
+      runUntil(() -> pages.size() > read);
+    }
+    stream.halfClose();
+    return pages;
+  }
+
+  private static StreamRequest asking(ScanRequest.Builder page) {
+    return StreamRequest.newBuilder().addCalls(StreamCall.newBuilder().setScan(page)).build();
   }
 
   @Test

@@ -308,6 +308,7 @@ class KvTransactionTest {
   @ParameterizedTest
   @EnumSource
   void aLonePageThatMayLackACommitIsChecked(Way way) {
+    cluster.forwarding(true);
     cluster.put("shop/order", "1");
     cluster.put("shop/paid", "1");
     Entry paid =

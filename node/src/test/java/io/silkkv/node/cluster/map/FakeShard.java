@@ -92,6 +92,8 @@ public final class FakeShard {
   /** Who votes. */
   public volatile GroupMembers members = new GroupMembers(Set.of(), true);
 
+  public volatile @Nullable String voteBan;
+
   /** Peers that were told that they have caught up. */
   public final List<String> caughtUp = new ArrayList<>();
 
@@ -416,6 +418,12 @@ public final class FakeShard {
     @Override
     public void caughtUp() {
       caughtUp.add(peerId);
+      voteBan = null;
+    }
+
+    @Override
+    public @Nullable String voteBan() {
+      return voteBan;
     }
 
     @Override

@@ -54,6 +54,7 @@
     <jraft.version>1.3.15.bugfix</jraft.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.10</logback.version>
+    <!-- The Java side must match the native libraries, lua51-platform, of which this is the latest. -->
     <luajava.version>4.0.2</luajava.version>
     <lz4.version>1.17.1</lz4.version>
     <metrics-core.version>4.0.2</metrics-core.version>
@@ -69,6 +70,7 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-integration.version>7.2.1</spring-integration.version>
+    <tcnative.version>2.0.87.Final</tcnative.version>
     <tink.version>1.24.0</tink.version>
     <uplot.version>1.6.30</uplot.version>
     <zstd.version>1.6.0-3</zstd.version>
@@ -228,6 +230,14 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- BoringSSL for the client port and the gateway. These go when Netty asks for this release itself. -->
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><version>${tcnative.version}</version></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><classifier>linux-x86_64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><classifier>linux-aarch_64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><classifier>osx-x86_64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><classifier>osx-aarch_64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><classifier>windows-x86_64</classifier></dependency>
       <!-- The Netty of the node and the gateway, and that of jetcd, whose gRPC and Vert.x bring different releases. -->
       <dependency>
         <groupId>io.netty</groupId>
@@ -733,7 +743,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.11.0</version>
+          <version>2.11.1</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>

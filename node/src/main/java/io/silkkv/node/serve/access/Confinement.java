@@ -68,13 +68,13 @@ public final class Confinement {
       if (!own.equals(key) || boundaries.misleadsWrites(map.find(key))) {
         leaveRoutingToNode(write);
       }
-    } else if (writesUnread && asked.getMutationsCount() > 0) {
+    } else if (asked.getMutationsCount() > 0) {
       ByteString home = Routing.homeKey(asked);
       if (isFence(asked) && !readable.contains(home)) {
         // Masking the reply would not do: the session repeats it for any request of that number.
         write.clearConditions().addAllConditions(contradiction(unusedBeside(home, limits)));
       }
-      if (boundaries.misleadsWrites(map.find(home))) {
+      if (writesUnread && boundaries.misleadsWrites(map.find(home))) {
         leaveRoutingToNode(write);
       }
     }

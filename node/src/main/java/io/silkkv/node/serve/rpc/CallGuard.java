@@ -68,11 +68,20 @@ record CallGuard(
    * placeholders from before a grant, and the client will not replace that version of the map.
    */
   boolean followedAPlaceholder(RequestHeader header, ErrorDetail error) {
-    if (error.getReason() != Reason.STALE_EPOCH || caller == null || caller.name().isEmpty()) {
-      return false;
-    }
-    Shard named = map.get().byId(header.getShardId());
-    return named != null && named.epoch().toProto().equals(header.getEpoch());
+    return error.getReason() == Reason.STALE_EPOCH
+        && caller != null
+        && !caller.name().isEmpty()
+        && knowsItsEpoch(header, error, map.get());
+  }
+
+  /** The refusal may know of a split that the map lacks. Its own shards then mend the route. */
+  static boolean knowsItsEpoch(RequestHeader header, ErrorDetail refusal, ShardMap map) {
+    Shard named = map.byId(header.getShardId());
+    return named != null
+        && named.epoch().toProto().equals(header.getEpoch())
+        && refusal.getCurrentShardsList().stream()
+            .filter(shard -> shard.getShardId() == header.getShardId())
+            .allMatch(shard -> shard.getEpoch().equals(header.getEpoch()));
   }
 
   /** Counts a reply against the limits of the caller's roles. */

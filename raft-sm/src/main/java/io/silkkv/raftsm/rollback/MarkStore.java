@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * not grow with the groups. A mark that is old or missing only proves less, so neither a damaged
  * file nor a failed write stops the node.
  *
- * <p>Thread-safe. Only {@link #save} waits for the disk.
+ * <p>Thread-safe. Only {@link #save} and {@link #close} wait for the disk.
  */
 public final class MarkStore {
   private static final Logger LOG = LoggerFactory.getLogger(MarkStore.class);
@@ -56,6 +56,9 @@ public final class MarkStore {
 
   @GuardedBy("saving")
   private boolean failing;
+
+  @GuardedBy("saving")
+  private boolean closed;
 
   private MarkStore(AtomicFile file) {
     this.file = file;
@@ -121,13 +124,20 @@ public final class MarkStore {
     return marks.values().stream().flatMap(each -> each.values().stream()).toList();
   }
 
+  /** Nothing is written once this has returned. */
+  void close() {
+    synchronized (saving) {
+      closed = true;
+    }
+  }
+
   /** Writes the file if a mark has changed. */
   void save() {
     synchronized (saving) {
       long now;
       List<Mark> content;
       synchronized (this) {
-        if (changes == savedChanges) {
+        if (closed || changes == savedChanges) {
           return;
         }
         now = changes;

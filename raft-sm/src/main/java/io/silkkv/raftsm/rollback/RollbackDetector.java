@@ -1,9 +1,9 @@
 package io.silkkv.raftsm.rollback;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.group.LossTerms;
 import io.silkkv.raftsm.group.Position;
 import io.silkkv.raftsm.group.SingleFlightTask;
-import io.silkkv.raftsm.host.AcceptedLosses;
 import io.silkkv.raftsm.status.ReplicaListener;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *       accepted its loss and no shard has it yet. The node stops, and keeps the only copy.
  * </ol>
  *
- * <p>Thread-safe. Only {@link #save} waits for the disk.
+ * <p>Thread-safe. Only {@link #close} waits for the disk.
  */
 public final class RollbackDetector {
   private static final Logger LOG = LoggerFactory.getLogger(RollbackDetector.class);
@@ -148,7 +148,7 @@ public final class RollbackDetector {
    */
   private static boolean hasLost(MarkedReplica replica, Position marked) {
     Position end = replica.logEnd();
-    return end.index() < marked.index()
+    return Math.max(end.index(), replica.applied().index()) < marked.index()
         && end.term() <= marked.term()
         && !isAfterAcceptedLoss(replica.term(), marked.term())
         && !replica.isBanned();
@@ -156,7 +156,7 @@ public final class RollbackDetector {
 
   private static boolean isAfterAcceptedLoss(long term, long earlier) {
     return term > earlier
-        && !AcceptedLosses.lastOf(0, term).equals(AcceptedLosses.lastOf(0, earlier));
+        && !LossTerms.lastLoss(0, term).equals(LossTerms.lastLoss(0, earlier));
   }
 
   @GuardedBy("this")
@@ -203,32 +203,34 @@ public final class RollbackDetector {
    */
   public @Nullable Position requiredOf(long leaderTerm, long group) {
     MarkSampler local = groups.get(group);
-    if (local == null || leaderTerm < local.replica().term()) {
+    if (local == null) {
       return null;
     }
-    Position applied = local.replica().applied();
+    Position required = local.replica().applied();
     Mark own = marks.find(group, self);
-    return own == null
-            || own.entry().index() <= applied.index()
-            || (isAfterAcceptedLoss(leaderTerm, own.entry().term())
-                && !local.replica().hasShardAhead())
-        ? applied
-        : own.entry();
+    if (own != null
+        && own.entry().index() > required.index()
+        && (!isAfterAcceptedLoss(leaderTerm, own.entry().term())
+            || local.replica().hasShardAhead())) {
+      required = own.entry();
+    }
+    // The term is asked for last: a later leader may have committed the entry meanwhile.
+    return leaderTerm < Math.max(required.term(), local.replica().term()) ? null : required;
   }
 
   /** Stops the node: a leader lacks the entry that was {@linkplain #requiredOf required} of it. */
   public void leaderLacks(String leader, long group, Position committed) {
-    listener.fatal(
-        "this node has the committed "
-            + new Mark(group, self, committed)
-            + ", which its leader "
-            + leader
-            + " lacks",
+    var remedy =
         new IllegalStateException(
             "the group has lost acknowledged writes, because a node was rolled back or a loss was"
-                + " accepted. Keep this data directory, which may have their only copy. Recover"
-                + " what you need from a copy of it, and then start this node on an empty one:"
-                + " see docs/operate/runbooks.md#a-leader-lacks-committed-entries"));
+                + " accepted. Keep this data directory, which may have their only copy. Start this"
+                + " node on an empty one, and recover what you need from the old one:"
+                + " see docs/operate/runbooks.md#a-leader-lacks-committed-entries");
+    // So that the node's log ends with it.
+    remedy.setStackTrace(new StackTraceElement[0]);
+    Mark own = new Mark(group, self, committed);
+    listener.fatal(
+        "this node has the committed " + own + ", which its leader " + leader + " lacks", remedy);
   }
 
   /** Call it every 100 ms. */
@@ -241,8 +243,13 @@ public final class RollbackDetector {
     }
   }
 
-  /** Brings the marks up to date, and stores them. */
-  public void save() {
+  /** Stores the marks for the last time. */
+  public void close() {
+    save();
+    marks.close();
+  }
+
+  private void save() {
     groups.keySet().forEach(this::sample);
     marks.save();
   }

@@ -215,13 +215,19 @@ class RollbackDetectorTest {
   }
 
   @Test
-  void aNodeClaimsNoEntryThatItHasAppliedFromACheckpointAndLacksInItsLog() {
+  void aNodeClaimsNoEntryThatItsLogLacks() {
     n2.of(GROUP).applied = new Position(3, 50);
 
-    n2.tell(n3, GROUP);
-    n3.tell(n2, GROUP);
+    assertThat(n2.detector.marksFor("n3", GROUP))
+        .containsExactly(new Mark(GROUP, "n2", new Position(3, 10)));
+    assertThat(n2.detector.heldIndex(GROUP)).isEqualTo(10);
+  }
 
-    assertThat(n2.banned()).isEmpty();
+  @Test
+  void aLeaderNeedsNoEntryOfALaterTerm() {
+    n2.of(GROUP).applied = new Position(4, 50);
+
+    assertThat(n2.detector.requiredOf(3, GROUP)).isNull();
   }
 
   @Test

@@ -41,6 +41,14 @@ public final class WriteController {
    */
   private static final double MAX_FILL_OF_BYTES = 0.9;
 
+  /**
+   * The windows over which the drain rate of space is averaged: twice what a settled backlog holds,
+   * and so two rounds of long merges. A single merge frees much or little, as its level 0 is large
+   * or small. The fill answers that already, and a drain rate that followed would add its own
+   * swing.
+   */
+  private static final int SPACE_WINDOWS = 6;
+
   /** The time over which what an engine takes is measured. */
   private static final double TAKEN_SECONDS = 1;
 
@@ -101,7 +109,7 @@ public final class WriteController {
   private final DrainRate ofMemory = new DrainRate();
 
   @GuardedBy("lock")
-  private final DrainRate ofSpace = new DrainRate();
+  private final DrainRate ofSpace = DrainRate.damped(SPACE_WINDOWS);
 
   @GuardedBy("lock")
   private final DrainRate ofDisk = new DrainRate();

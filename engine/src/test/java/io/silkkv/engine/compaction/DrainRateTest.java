@@ -3,14 +3,16 @@ package io.silkkv.engine.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rule alone; {@link OverloadModelTest} has it at work. */
 class DrainRateTest {
-  @Test
-  void backlogSettlesAtWhatIsWorkedOffHoweverFastThatIs() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 6})
+  void backlogSettlesAtWhatIsWorkedOffHoweverFastThatIs(int windows) {
     for (double drainRate : new double[] {1e5, 3e6, 3e8}) {
-      var backlog = new DrainRate();
+      var backlog = windows == 1 ? new DrainRate() : DrainRate.damped(windows);
       double held = 0;
       double rate = 0;
       for (int update = 0; update < 4e10 / drainRate + 1_000; update++) {

@@ -11,6 +11,7 @@ import io.silkkv.engine.testkit.Seeded;
 import java.util.DoubleSummaryStatistics;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,10 +45,10 @@ class OverloadModelTest {
   }
 
   /** The three shards of docs/reference/benchmarks.md, after a load of half their capacity. */
-  private NodeModel slice() {
+  private static NodeModel slice(RandomGenerator random) {
     EngineOptions options = options(5 * MIB / 16, 16 * MIB).build();
     var setup = new NodeModel.Setup(options, Keys.UNIFORM, 3, 16 * MIB, 400, 6 * MIB, SLICE_VOLUME);
-    var node = new NodeModel(setup, seeded.random());
+    var node = new NodeModel(setup, random);
     node.offer(150, SLICE_CAPACITY / 2);
     var _ = node.takeResult();
     return node;
@@ -123,8 +124,16 @@ class OverloadModelTest {
   @ParameterizedTest
   @ValueSource(doubles = {1.5, 4})
   void goodputLevelsOffAtTheCapacity(double times) {
-    NodeModel node = slice();
+    assertLevelsOff(slice(seeded.random()), times);
+  }
 
+  /** With this seed, one shard's merge waits long, and then frees twice as much as the others. */
+  @Test
+  void goodputStaysLevelWhenLongMergesDifferMuch() {
+    assertLevelsOff(slice(new SplittableRandom(20_270_108_132_200L)), 4);
+  }
+
+  private static void assertLevelsOff(NodeModel node, double times) {
     node.offer(300, times * SLICE_CAPACITY);
     Result onset = node.takeResult();
     node.offer(200, times * SLICE_CAPACITY);
@@ -134,15 +143,14 @@ class OverloadModelTest {
     assertWritesGoOn(level, "later");
     DoubleSummaryStatistics windows = level.windows();
     assertThat(windows.getAverage()).isGreaterThan(0.9 * SLICE_CAPACITY);
-    // Goodput swings with the long merges: by a sixth with most seeds, and by a third with a few.
-    assertThat(windows.getMin()).isGreaterThan(windows.getAverage() / 1.5);
-    assertThat(windows.getMax()).isLessThan(1.5 * windows.getAverage());
+    assertThat(windows.getMin()).isGreaterThan(0.75 * windows.getAverage());
+    assertThat(windows.getMax()).isLessThan(1.25 * windows.getAverage());
     assertThat(level.space.getAverage()).isLessThan(2.2);
   }
 
   @Test
   void burstWithinTheBudgetIsNotSlowed() {
-    NodeModel node = slice();
+    NodeModel node = slice(seeded.random());
 
     node.offer(30, 6.6e6 / 16);
 

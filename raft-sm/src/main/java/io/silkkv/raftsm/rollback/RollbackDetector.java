@@ -155,8 +155,7 @@ public final class RollbackDetector {
   }
 
   private static boolean isAfterAcceptedLoss(long term, long earlier) {
-    return term > earlier
-        && !LossTerms.lastLoss(0, term).equals(LossTerms.lastLoss(0, earlier));
+    return term > earlier && !LossTerms.lastLoss(0, term).equals(LossTerms.lastLoss(0, earlier));
   }
 
   @GuardedBy("this")

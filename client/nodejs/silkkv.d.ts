@@ -123,7 +123,7 @@ export class Batch {
   #private;
 
   /** The version is that of `put`, `entry` or `scan`. An absent key has 0. */
-  ifVersion(key: Bytes, version: Integer): this;
+  ifVersion(key: Bytes, version: Integer | string): this;
   ifValue(key: Bytes, value: Bytes): this;
   ifAbsent(key: Bytes): this;
   ifPresent(key: Bytes): this;

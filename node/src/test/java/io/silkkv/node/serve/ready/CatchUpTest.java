@@ -78,6 +78,33 @@ class CatchUpTest {
   }
 
   @Test
+  void aLaterVoteBanIsNamedAndNeedsANewAnswerOfTheLeader() {
+    shard.founded = true;
+    shard.leader = "n2";
+    committedAtLeader = OptionalLong.of(29);
+    assertThat(checkAfterAPoll().passed()).isTrue();
+
+    shard.voteBan = "it went back";
+    committedAtLeader = OptionalLong.of(35);
+    assertThat(checkAfterAPoll().detail())
+        .contains("applied 29 of 35", "banned from voting", "it went back");
+    assertThat(shard.voteBan).isNotNull();
+  }
+
+  @Test
+  void aBannedLeaderDoesNotVouchForItself() {
+    shard.founded = true;
+    shard.leader = "n1";
+    shard.voteBan = "it went back";
+    assertThat(checkAfterAPoll().detail()).startsWith("waits for leader n1");
+
+    shard.leader = "n2";
+    committedAtLeader = OptionalLong.of(29);
+    assertThat(checkAfterAPoll().passed()).isTrue();
+    assertThat(shard.voteBan).isNull();
+  }
+
+  @Test
   void aLeaderAsksItself() {
     shard.leader = "n1";
     assertThat(checkAfterAPoll().detail()).isEqualTo("applied 29 of 30 log entries");

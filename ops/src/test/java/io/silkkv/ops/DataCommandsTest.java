@@ -179,6 +179,7 @@ class DataCommandsTest {
             "--reverse --after " + token.substring(1),
             "--page 0",
             "--page 1 --limit 1",
+            "--page 1 --snapshot",
             "--page 1 --count")) {
       assertThat(run("kv scan " + wrong).exitCode()).as(wrong).isEqualTo(ExitCode.BAD_INPUT);
     }

@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.cluster;
 
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.ops.admin.Credentials;
+import io.silkkv.ops.chaos.stall.ThreadStalls;
 import io.silkkv.ops.environment.Disks;
 import io.silkkv.testkit.internal.network.DegradableNetwork;
 import io.silkkv.testkit.internal.network.Network;
@@ -110,6 +111,11 @@ public interface ChaosCluster extends AutoCloseable {
 
   /** Wall clocks that can be wrong. */
   default Optional<Clocks> clocks() {
+    return Optional.empty();
+  }
+
+  /** Stalls of single threads. */
+  default Optional<ThreadStalls> stalls() {
     return Optional.empty();
   }
 

@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.cluster;
 
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.chaos.stall.ThreadStalls;
 import io.silkkv.ops.environment.ApplicationUser;
 import io.silkkv.ops.environment.CloudProfile;
 import io.silkkv.ops.environment.Disks;
@@ -54,6 +55,7 @@ public final class ProcessCluster implements ChaosCluster {
   private final Set<Long> started = ConcurrentHashMap.newKeySet();
 
   private final Hosts hosts;
+  private final ThreadStalls stalls;
 
   /**
    * How the processes are made.
@@ -127,6 +129,7 @@ public final class ProcessCluster implements ChaosCluster {
 
       new ApplicationUser(cluster).issueCertificates();
     }
+    this.stalls = new ThreadStalls();
   }
 
   private Map<String, Long> pids() {
@@ -297,8 +300,14 @@ public final class ProcessCluster implements ChaosCluster {
   }
 
   @Override
+  public Optional<ThreadStalls> stalls() {
+    return Optional.of(stalls);
+  }
+
+  @Override
   public void close() throws IOException {
-    try (hosts;
+    try (stalls;
+        hosts;
         cluster) {
       hosts.restoreAllSpeeds();
     } finally {

@@ -49,6 +49,11 @@ public final class Nemeses {
     add("rolling-restart", "clean restart of each node", ProcessFaults::rollingRestart);
     add("pause", "a node, sometimes a majority, stands still", ProcessFaults::pause);
     add("starve", "a node runs a fifth of the time", ProcessFaults::starve);
+    add(
+        "stalled-threads",
+        "single threads of Raft stand still while another leader is elected",
+        ThreadFaults::stall,
+        c -> c.stalls().isPresent());
     add("partition-majority", "the majority loses its leader", NetworkFaults::majority, network);
     add("partition-minority", "a few are cut off", NetworkFaults::minority, network);
     add("partition-all", "no node reaches another", NetworkFaults::all, network);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** Faults of the network. A strike heals all of it, so only one of them is under way at a time. */
 final class NetworkFaults {
   /** What a network nemesis claims besides nodes: there is one network. */
-  private static final List<String> NETWORK = List.of("the network");
+  static final List<String> NETWORK = List.of("the network");
 
   /** By then most workers wait for an answer that is held. */
   private static final Duration UNTIL_ALL_WAIT = Duration.ofMillis(150);
@@ -44,7 +44,7 @@ final class NetworkFaults {
         });
   }
 
-  private static void cutBoth(Scene scene, List<String> some, List<String> others)
+  static void cutBoth(Scene scene, List<String> some, List<String> others)
       throws IOException, InterruptedException {
     for (String one : some) {
       for (String other : others) {

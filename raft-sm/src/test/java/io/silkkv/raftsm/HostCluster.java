@@ -204,7 +204,7 @@ public final class HostCluster implements AutoCloseable {
                 .build());
   }
 
-  RaftClientReply transfer(String from, String to) throws IOException {
+  public RaftClientReply transfer(String from, String to) throws IOException {
     return hosts
         .get(from)
         .server()

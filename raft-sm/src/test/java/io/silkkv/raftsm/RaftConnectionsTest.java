@@ -13,24 +13,14 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -108,20 +98,17 @@ class RaftConnectionsTest {
           }
         });
     cluster.start("n1");
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress("127.0.0.1", cluster.raftPort("n1")).usePlaintext().build();
-    try {
-      CompletableFuture<AppendEntriesReplyProto> first = append(channel);
+    try (PlayedPeers peers = new PlayedPeers(cluster.raftPort("n1"))) {
+      CompletableFuture<AppendEntriesReplyProto> first = append(peers);
       syncing.get();
 
-      assertThat(append(channel).get().getMatchIndex()).isNegative();
+      assertThat(append(peers).get().getMatchIndex()).isNegative();
 
       synced.complete(null);
       assertThat(first.get().getMatchIndex()).isZero();
-      assertThat(append(channel).get().getMatchIndex()).isZero();
+      assertThat(append(peers).get().getMatchIndex()).isZero();
     } finally {
       synced.complete(null);
-      channel.shutdownNow();
     }
   }
 
@@ -142,61 +129,24 @@ class RaftConnectionsTest {
                   .getRaftPeerProto());
         }
       }
-      ManagedChannel channel =
-          NettyChannelBuilder.forAddress("127.0.0.1", hosts.options("n1").raftPort())
-              .usePlaintext()
-              .build();
-      try {
+      try (PlayedPeers peers = new PlayedPeers(hosts.options("n1").raftPort())) {
         var entry = LogEntryProto.newBuilder().setConfigurationEntry(members);
-        assertThat(append(channel, entry).get().getMatchIndex()).isZero();
+        assertThat(append(peers, entry).get().getMatchIndex()).isZero();
         assertThat(hosts.division("n1").getInfo().getLifeCycleState()).isEqualTo(state);
-      } finally {
-        channel.shutdownNow();
       }
     }
   }
 
-  private static CompletableFuture<AppendEntriesReplyProto> append(ManagedChannel channel) {
+  private static CompletableFuture<AppendEntriesReplyProto> append(PlayedPeers peers) {
     return append(
-        channel,
+        peers,
         LogEntryProto.newBuilder()
             .setStateMachineLogEntry(StateMachineLogEntryProto.getDefaultInstance()));
   }
 
-  /** Sends entry 0 on a stream of its own. */
+  /** Sends entry 0. */
   private static CompletableFuture<AppendEntriesReplyProto> append(
-      ManagedChannel channel, LogEntryProto.Builder entry) {
-    CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
-    var replies =
-        new StreamObserver<AppendEntriesReplyProto>() {
-          @Override
-          public void onNext(AppendEntriesReplyProto value) {
-            reply.complete(value);
-          }
-
-          @Override
-          public void onError(Throwable failure) {
-            reply.completeExceptionally(failure);
-          }
-
-          @Override
-          public void onCompleted() {}
-        };
-    var header =
-        RaftRpcRequestProto.newBuilder()
-            .setRequestorId(ByteString.copyFromUtf8("n2"))
-            .setReplyId(ByteString.copyFromUtf8("n1"))
-            .setRaftGroupId(
-                ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(new UUID(0x51, SHARD))));
-    RaftServerProtocolServiceGrpc.newStub(channel)
-        .appendEntries(replies)
-        .onNext(
-            AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(header)
-                .setLeaderTerm(5)
-                .setLeaderCommit(-1)
-                .addEntries(entry.setTerm(5))
-                .build());
-    return reply;
+      PlayedPeers peers, LogEntryProto.Builder entry) {
+    return peers.append("n2", 5, null, entry.setTerm(5).build());
   }
 }

@@ -47,7 +47,7 @@ public final class FollowerAcks {
     return peerId;
   }
 
-  long term() {
+  public long term() {
     return term;
   }
 

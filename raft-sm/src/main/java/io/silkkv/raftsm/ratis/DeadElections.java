@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.ratis;
 
+import io.silkkv.raftsm.ratis.transport.Campaigns;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import java.io.IOException;
 import java.util.HashMap;
@@ -55,7 +56,7 @@ final class DeadElections {
     DivisionInfo info = division.getInfo();
     if (!info.isCandidate() || !info.isAlive() || transport.votesForbidden(group)) {
       polls.remove(group);
-    } else if (polls.merge(group, 1, Integer::sum) >= POLLS && !isHeld(division)) {
+    } else if (polls.merge(group, 1, Integer::sum) >= POLLS && !Campaigns.hasThread(division)) {
       polls.remove(group);
       try {
         executor.execute(() -> again(division));
@@ -63,19 +64,6 @@ final class DeadElections {
         LOG.debug("{}: its election begins again later", division.getMemberId(), later);
       }
     }
-  }
-
-  private static boolean isHeld(RaftServer.Division division) {
-    ThreadGroup threads = division.getThreadGroup();
-    Thread[] alive = new Thread[threads.activeCount() + 16];
-    int count = threads.enumerate(alive);
-    String election = division.getMemberId() + "-LeaderElection";
-    for (int i = 0; i < count; i++) {
-      if (alive[i].getName().startsWith(election)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private void again(RaftServer.Division division) {

@@ -56,6 +56,9 @@ public final class LogSyncHook implements StateMachine.DataApi {
   @GuardedBy("this")
   private @Nullable Object truncation;
 
+  /** Written under the lock, read without it. */
+  private volatile boolean truncating;
+
   /**
    * @param fatal told when the process has to end
    */
@@ -82,6 +85,14 @@ public final class LogSyncHook implements StateMachine.DataApi {
   /** That entry, with its term. */
   public LogEnd durableEnd() {
     return endMarker.end();
+  }
+
+  /**
+   * Whether Ratis' flush index may still count entries that are removed: from a truncation to the
+   * first sync after it. The request that truncates also brings an entry, so that sync comes.
+   */
+  public boolean isTruncating() {
+    return truncating;
   }
 
   @Override
@@ -116,6 +127,7 @@ public final class LogSyncHook implements StateMachine.DataApi {
       segment = new ZerosAhead(files, open);
     }
     if (truncation == null) {
+      truncating = false;
       endMarker.advance(new LogEnd(term, index));
     }
   }
@@ -132,6 +144,7 @@ public final class LogSyncHook implements StateMachine.DataApi {
     }
     Object queued = new Object();
     truncation = queued;
+    truncating = true;
     return new Afterwards(() -> truncated(queued));
   }
 

@@ -17,8 +17,12 @@ final class CountingRegistry implements RatisMetricRegistry {
   private static final class Counter implements LongCounter {
     private final LongAdder sum = new LongAdder();
 
+    /** See {@link RaftMetrics#beforeElectionTimeout}. */
+    private volatile Runnable check = () -> {};
+
     @Override
     public void inc(long n) {
+      check.run();
       sum.add(n);
     }
 
@@ -76,6 +80,10 @@ final class CountingRegistry implements RatisMetricRegistry {
 
   void accompany(String timer, Supplier<Runnable> companion) {
     timers.computeIfAbsent(timer, n -> new Timer()).companion = companion;
+  }
+
+  void checkBefore(String counter, Runnable check) {
+    counters.computeIfAbsent(counter, n -> new Counter()).check = check;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.silkkv.raftsm.ratis.metrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -51,12 +52,20 @@ public final class RaftMetrics {
    */
   public static void accompany(
       RaftGroupMemberId member, String timer, Supplier<Runnable> companion) {
-    for (RatisMetricRegistry registry : MetricRegistries.global().getMetricRegistries()) {
-      if (registry instanceof CountingRegistry counting
-          && counting.getMetricRegistryInfo().getMetricsComponentName().equals("log_worker")
-          && counting.getMetricRegistryInfo().getPrefix().equals(member.toString())) {
-        counting.accompany(timer, companion);
-      }
-    }
+    registries(member, "log_worker").forEach(registry -> registry.accompany(timer, companion));
+  }
+
+  /** Runs a check on the thread of a member's election timer, before that begins an election. */
+  public static void beforeElectionTimeout(RaftGroupMemberId member, Runnable check) {
+    registries(member, "leader_election")
+        .forEach(registry -> registry.checkBefore("timeoutCount", check));
+  }
+
+  private static Stream<CountingRegistry> registries(RaftGroupMemberId member, String component) {
+    return MetricRegistries.global().getMetricRegistries().stream()
+        .filter(CountingRegistry.class::isInstance)
+        .map(CountingRegistry.class::cast)
+        .filter(it -> it.getMetricRegistryInfo().getMetricsComponentName().equals(component))
+        .filter(it -> it.getMetricRegistryInfo().getPrefix().equals(member.toString()));
   }
 }

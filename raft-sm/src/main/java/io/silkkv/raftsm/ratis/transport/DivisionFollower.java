@@ -31,7 +31,9 @@ record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
     }
     try {
       synchronized (division) {
-        if (isIdleFollower(division) && due.getAsBoolean()) {
+        if (isIdleFollower(division)
+            && transport.obstacleToCampaign(division) == null
+            && due.getAsBoolean()) {
           LOG.info("{}: its leader has hung up, so it campaigns", division.getMemberId());
           var _ = RatisMember.BECOME_CANDIDATE.call(division, false);
         }

@@ -75,7 +75,7 @@ public final class RaftTransport {
   private final SilentPeers silentPeers = new SilentPeers();
   private final ApplyBacklog backlog =
       new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
-  private final AppendLimit limit = new AppendLimit();
+  private final TermGuard terms;
   private final IncarnationGuard incarnation;
   private final TakeoverChecks takeoverChecks;
   private final EntryStreams entryStreams;
@@ -109,6 +109,7 @@ public final class RaftTransport {
     this.peerId = peerId;
     this.settings = settings;
     this.lease = new LeaseLength(settings);
+    this.terms = new TermGuard(this::division, settings.electionTimeoutMin());
     this.meter = meter;
     this.events = listener::event;
     this.stallTimer = Threads.timer(peerId + "-stall-watch", 1);
@@ -147,7 +148,7 @@ public final class RaftTransport {
             nanoTime);
     QuickAppends quick =
         new QuickAppends(
-            this::division, group -> backlog.hasCapacity(group) && limit.isIdle(group), streams);
+            this::division, group -> backlog.hasCapacity(group) && terms.isIdle(group), streams);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
@@ -159,7 +160,7 @@ public final class RaftTransport {
                 .intercept(new NewMemberGuard(this::division))
                 .intercept(new AckGuard(this::durableIndex))
                 .intercept(lagReports)
-                .intercept(limit)
+                .intercept(terms)
                 .intercept(guard)
                 .intercept(backlog)
                 .intercept(quick)
@@ -228,7 +229,7 @@ public final class RaftTransport {
     RaftGroupId group = division.getMemberId().getGroupId();
     return backlog.takesMore(group)
         && !ask(group, StallDetector::isDiskStalled)
-        && limit.isIdle(group)
+        && terms.isIdle(group)
         && (division.getInfo().isLeader()
             || division.getRaftLog().getFlushIndex() >= division.getRaftLog().getNextIndex() - 1);
   }
@@ -307,10 +308,9 @@ public final class RaftTransport {
    * for a checkpoint that nobody fetches.
    */
   public void admit(RaftGroupId group) {
-    backlog.started(group);
-    admitted.add(group);
     RaftServer.Division division = division(group);
     if (division != null) {
+      Campaigns.guardTimer(division, () -> obstacleToCampaign(division));
       stalls.put(
           group,
           new StallDetector(
@@ -320,6 +320,15 @@ public final class RaftTransport {
               gate(group),
               settings.electionTimeoutMin()));
     }
+    backlog.started(group);
+    admitted.add(group);
+  }
+
+  /** Null if the replica may become a candidate by itself. Call it under the division's lock. */
+  @Nullable String obstacleToCampaign(RaftServer.Division division) {
+    return terms.isIdle(division.getMemberId().getGroupId())
+        ? Campaigns.obstacle(division)
+        : "this replica still handles a request";
   }
 
   /** From now on a group's replies report this lag, and those of its followers update it. */

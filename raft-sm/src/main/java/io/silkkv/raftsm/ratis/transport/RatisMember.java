@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.stub.AbstractStub;
 import org.apache.ratis.util.AwaitToRun;
@@ -35,6 +36,7 @@ public enum RatisMember {
   BECOME_CANDIDATE("server.impl.RaftServerImpl", "changeToCandidate", Use.CALL, boolean.class),
   SERVER_STATE("server.impl.RaftServerImpl", "state", Use.READ, Object.class),
   KNOWN_LEADER("server.impl.ServerState", "leaderId", Use.READ, AtomicReference.class),
+  SET_MEMBERS("server.impl.ServerState", "setRaftConf", Use.CALL, RaftConfiguration.class),
   TRANSFERS("server.impl.RaftServerImpl", "transferLeadership", Use.READ, Object.class),
   TRANSFER_TIMER("server.impl.TransferLeadership", "scheduler", Use.WRITE, TimeoutExecutor.class),
   CATCH_UP_GAP("server.impl.LeaderStateImpl", "stagingCatchupGap", Use.WRITE, int.class),

@@ -16,6 +16,7 @@ import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -286,6 +287,16 @@ final class SilkLogAppender extends GrpcLogAppender {
     long inFiles = getFollower().getSnapshotIndex();
     boolean goesOn = inFiles > 0 && next == inFiles + 1 && next == getRaftLog().getStartIndex();
     return goesOn ? null : super.shouldNotifyToInstallSnapshot();
+  }
+
+  /** The inherited notice names the server's term, though another may lead in that by now. */
+  @Override
+  public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex first) {
+    InstallSnapshotRequestProto notice = super.newInstallSnapshotNotificationRequest(first);
+    if (notice.getLeaderTerm() != acks.term()) {
+      throw new IllegalStateException(this + ": term " + acks.term() + " is over");
+    }
+    return notice;
   }
 
   /**

@@ -4,6 +4,7 @@ import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.ratis.log.VoteStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
@@ -146,6 +147,9 @@ final class VoteGuard implements ServerInterceptor {
     /** What is asked for; written before the service sees it. */
     private volatile @Nullable RequestVoteRequestProto election;
 
+    /** The leader's last request before the election was checked. */
+    private volatile LeaderMonitor.@Nullable Heard heardBefore;
+
     /** Answers come one after the other. */
     private volatile boolean withheld;
 
@@ -172,6 +176,12 @@ final class VoteGuard implements ServerInterceptor {
           leaderMonitor.expectSuccessor(asked.getCandidateTerm());
         }
         try {
+          // The leader may have renewed its lease between the check and Ratis' change of term.
+          String refusal =
+              Objects.equals(leaderMonitor.last(), heardBefore) ? null : refusal(asked);
+          if (refusal != null) {
+            throw new IOException(refusal);
+          }
           votes.cast(asked);
         } catch (IOException failure) {
           LOG.warn("a vote of {} is withheld", self, failure);
@@ -211,6 +221,10 @@ final class VoteGuard implements ServerInterceptor {
     public void onMessage(Q message) {
       if (closed) {
         return;
+      }
+      if (message instanceof RequestVoteRequestProto vote
+          && !groups.absent().test(group(vote.getServerRequest()))) {
+        answers.heardBefore = groups.leaderMonitor().apply(group(vote.getServerRequest())).last();
       }
       String reason = reason(message);
       if (reason != null) {

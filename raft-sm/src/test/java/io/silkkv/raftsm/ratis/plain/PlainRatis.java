@@ -11,6 +11,8 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -185,12 +187,28 @@ public final class PlainRatis implements AutoCloseable {
   /** Makes a server with an empty log the leader of term 1. */
   void elect() throws IOException {
     peers.grantVotes(request -> true);
+    campaign();
+    Awaitility.await().until(division().getInfo()::isLeaderReady);
+  }
+
+  /** Makes a follower of term 0 with an empty log a candidate of term 1. */
+  void campaign() throws IOException {
     server.startLeaderElection(
         StartLeaderElectionRequestProto.newBuilder()
             .setServerRequest(from("n2"))
             .setLeaderLastEntry(TermIndexProto.getDefaultInstance())
             .build());
-    Awaitility.await().until(division().getInfo()::isLeaderReady);
+  }
+
+  /** A leader's notice that n1 needs a checkpoint. */
+  void offerCheckpoint(String leader, long term, LogEntryProto members) throws IOException {
+    server.installSnapshot(
+        InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(from(leader))
+            .setLeaderTerm(term)
+            .setLastRaftConfigurationLogEntryProto(members)
+            .setNotification(NotificationProto.getDefaultInstance())
+            .build());
   }
 
   CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type) throws IOException {

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Shows in plain Ratis each fault that docs/ratis.md lists under "Safety", in the order of that
+ * Shows in plain Ratis the faults that docs/ratis.md lists under "Safety", in the order of that
  * page. A test passes while Ratis has the fault. Once it is fixed, the test fails and names the
  * workaround to delete.
  */
@@ -72,7 +72,7 @@ class RatisFaultsTest {
     n1.close();
   }
 
-  private static String fixed(String workaround) {
+  static String fixed(String workaround) {
     return "Ratis seems to be fixed. Delete this test, its text in docs/ratis.md, and "
         + workaround;
   }

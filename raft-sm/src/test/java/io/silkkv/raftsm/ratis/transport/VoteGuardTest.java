@@ -65,6 +65,7 @@ class VoteGuardTest {
   private volatile long ledTerm = -1;
   private volatile List<String> voters = List.of();
   private volatile boolean stood;
+  private volatile Runnable whileVoting = () -> {};
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
   private final LeaderMonitor leaderMonitor =
       new LeaderMonitor(2, new Member(), PROMISE, clock::get, timer);
@@ -121,6 +122,7 @@ class VoteGuardTest {
                   public void requestVote(
                       RequestVoteRequestProto request,
                       StreamObserver<RequestVoteReplyProto> observer) {
+                    whileVoting.run();
                     observer.onNext(
                         RequestVoteReplyProto.newBuilder()
                             .setTerm(request.getCandidateTerm())
@@ -296,6 +298,13 @@ class VoteGuardTest {
     clock.addAndGet(1);
     term = 10;
     assertThat(vote("c", false).getTerm()).isEqualTo(10);
+  }
+
+  @Test
+  void aVoteIsWithheldIfTheLeaderWasHeardAfterItsCheck() {
+    whileVoting = () -> leaderMonitor.heard("l", 5);
+
+    assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("heard from leader l 0 ms ago");
   }
 
   @Test

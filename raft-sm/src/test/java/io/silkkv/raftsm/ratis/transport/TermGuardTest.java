@@ -2,6 +2,7 @@ package io.silkkv.raftsm.ratis.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -15,26 +16,43 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
 /** A request that is sent from the handler of another finds that one blocked. */
-class AppendLimitTest {
+class TermGuardTest {
   private static final RaftGroupId STALLED = RaftGroupId.valueOf(new UUID(1, 1));
   private static final RaftGroupId OTHER = RaftGroupId.valueOf(new UUID(1, 2));
 
-  private final AppendLimit limit = new AppendLimit();
+  private final TermGuard guard = new TermGuard(_ -> null, Duration.ZERO);
   private final List<String> seen = new ArrayList<>();
 
   @Test
   void aGroupWithTooManyBlockedRequestsRefusesMoreUntilTheyEnd() {
     whileBlocked(
-        AppendLimit.MAX_THREADS,
+        TermGate.MAX_THREADS,
         () -> {
-          assertThat(limit.isIdle(STALLED)).isFalse();
+          assertThat(guard.isIdle(STALLED)).isFalse();
           sendOnNewStream(STALLED, () -> seen.add("one too many"));
           sendOnNewStream(OTHER, () -> seen.add("other group"));
         });
     sendOnNewStream(STALLED, () -> seen.add("afterwards"));
 
     assertThat(seen).containsExactly("UNAVAILABLE", "other group", "afterwards");
-    assertThat(limit.isIdle(STALLED)).isTrue();
+    assertThat(guard.isIdle(STALLED)).isTrue();
+  }
+
+  @Test
+  void ofOneTermHeartbeatsPassABlockedAppendButOtherAppendsDoNot() {
+    var append = AppendEntriesRequestProto.newBuilder();
+    append.addEntriesBuilder();
+
+    sendOnNewStream(
+        STALLED,
+        append,
+        () -> {
+          sendOnNewStream(STALLED, () -> seen.add("heartbeat"));
+          sendOnNewStream(STALLED, append, () -> seen.add("second append"));
+        });
+    sendOnNewStream(STALLED, append, () -> seen.add("afterwards"));
+
+    assertThat(seen).containsExactly("heartbeat", "UNAVAILABLE", "afterwards");
   }
 
   private void whileBlocked(int requests, Runnable action) {
@@ -42,6 +60,11 @@ class AppendLimitTest {
   }
 
   private void sendOnNewStream(RaftGroupId group, Runnable handler) {
+    sendOnNewStream(group, AppendEntriesRequestProto.newBuilder(), handler);
+  }
+
+  private void sendOnNewStream(
+      RaftGroupId group, AppendEntriesRequestProto.Builder request, Runnable handler) {
     ServerCall<Object, Object> call =
         new ForwardingServerCall<>() {
           @Override
@@ -66,9 +89,8 @@ class AppendLimitTest {
             handler.run();
           }
         };
-    var request = AppendEntriesRequestProto.newBuilder();
     request.getServerRequestBuilder().getRaftGroupIdBuilder().setId(group.toByteString());
-    limit
+    guard
         .interceptCall(call, new Metadata(), (same, headers) -> service)
         .onMessage(request.build());
   }

@@ -159,7 +159,7 @@ class StalledThreadsTest {
 
     peers.append("n2", 5, null, entry(5, 0)).get();
 
-    awaitMembers("n1", "n2", "n4");
+    assertMembers("n1", "n2", "n4");
   }
 
   @Test
@@ -169,7 +169,7 @@ class StalledThreadsTest {
 
     peers.append("n2", 6, null, entry(6, 0), members(6, 1, "n4")).get();
 
-    awaitMembers("n1", "n2", "n4");
+    assertMembers("n1", "n2", "n4");
   }
 
   @ParameterizedTest
@@ -180,7 +180,7 @@ class StalledThreadsTest {
 
     peers.offerCheckpoint("n2", term, members(5, 0, "n3")).get();
 
-    awaitMembers("n1", "n2", "n4");
+    assertMembers("n1", "n2", "n4");
   }
 
   @Test
@@ -190,16 +190,15 @@ class StalledThreadsTest {
 
     peers.offerCheckpoint("n2", 6, members(6, 1, "n3")).get();
 
-    awaitMembers("n1", "n2", "n3");
+    assertMembers("n1", "n2", "n3");
   }
 
-  /** An answer can leave before its request's handler has returned. */
-  private void awaitMembers(String... expected) {
-    await()
-        .untilAsserted(() ->
-            assertThat(n1.getRaftConf().getCurrentPeers())
-                .map(peer -> peer.getId().toString())
-                .containsExactlyInAnyOrder(expected));
+  /** An answer can leave before its handler has returned, but a later term waits for that. */
+  private void assertMembers(String... expected) throws Exception {
+    peers.append("n2", 7, null).get();
+    assertThat(n1.getRaftConf().getCurrentPeers())
+        .map(peer -> peer.getId().toString())
+        .containsExactlyInAnyOrder(expected);
   }
 
   /** All at the address of n2, where nobody listens. */

@@ -32,7 +32,7 @@ record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
     try {
       synchronized (division) {
         if (isIdleFollower(division)
-            && transport.obstacleToCampaign(division) == null
+            && transport.terms().obstacleToCampaign(division) == null
             && due.getAsBoolean()) {
           LOG.info("{}: its leader has hung up, so it campaigns", division.getMemberId());
           var _ = RatisMember.BECOME_CANDIDATE.call(division, false);

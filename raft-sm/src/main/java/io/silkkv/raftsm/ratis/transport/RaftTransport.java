@@ -76,6 +76,7 @@ public final class RaftTransport {
   private final ApplyBacklog backlog =
       new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
   private final TermGuard terms;
+  private final MarkExchange marks = new MarkExchange();
   private final IncarnationGuard incarnation;
   private final TakeoverChecks takeoverChecks;
   private final EntryStreams entryStreams;
@@ -161,6 +162,7 @@ public final class RaftTransport {
                 .intercept(new AckGuard(this::durableIndex))
                 .intercept(lagReports)
                 .intercept(terms)
+                .intercept(marks)
                 .intercept(guard)
                 .intercept(backlog)
                 .intercept(quick)
@@ -284,6 +286,7 @@ public final class RaftTransport {
   public void attach(RaftServer raftServer) {
     server = raftServer;
     PeerConnections.of(raftServer).install(entryStreams, incarnation);
+    sideChannels().intercept(marks);
     sideChannels().install();
   }
 
@@ -310,7 +313,7 @@ public final class RaftTransport {
   public void admit(RaftGroupId group) {
     RaftServer.Division division = division(group);
     if (division != null) {
-      Campaigns.guardTimer(division, () -> obstacleToCampaign(division));
+      Campaigns.guardTimer(division, () -> terms.obstacleToCampaign(division));
       stalls.put(
           group,
           new StallDetector(
@@ -324,16 +327,18 @@ public final class RaftTransport {
     admitted.add(group);
   }
 
-  /** Null if the replica may become a candidate by itself. Call it under the division's lock. */
-  @Nullable String obstacleToCampaign(RaftServer.Division division) {
-    return terms.isIdle(division.getMemberId().getGroupId())
-        ? Campaigns.obstacle(division)
-        : "this replica still handles a request";
+  TermGuard terms() {
+    return terms;
   }
 
   /** From now on a group's replies report this lag, and those of its followers update it. */
   public void exchangeLag(RaftGroupId group, ApplyLag lag) {
     lags.put(group, lag);
+  }
+
+  /** What tells peers how far they had come. */
+  public MarkExchange marks() {
+    return marks;
   }
 
   LagReports lagReports() {

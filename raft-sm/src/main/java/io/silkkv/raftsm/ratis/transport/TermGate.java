@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.ratis.transport;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -30,7 +31,7 @@ final class TermGate {
   private final Condition left = lock.newCondition();
 
   /** Inside or waiting. Written under the lock, like all that follows. */
-  private volatile int threads;
+  private final AtomicInteger threads = new AtomicInteger();
 
   private int inside;
   private long term;
@@ -38,7 +39,7 @@ final class TermGate {
 
   /** Whether no request is being handled, and so none is blocked. */
   boolean isIdle() {
-    return threads == 0;
+    return threads.get() == 0;
   }
 
   /**
@@ -50,12 +51,12 @@ final class TermGate {
   boolean enter(long requestTerm, boolean changes, Duration patience) {
     lock.lock();
     try {
-      if (threads == MAX_THREADS) {
+      if (threads.get() == MAX_THREADS) {
         return false;
       }
-      threads = threads + 1;
+      threads.incrementAndGet();
       if (!awaitTurn(requestTerm, changes, patience.toNanos())) {
-        threads = threads - 1;
+        threads.decrementAndGet();
         return false;
       }
       inside++;
@@ -88,7 +89,7 @@ final class TermGate {
   void leave(boolean changes) {
     lock.lock();
     try {
-      threads = threads - 1;
+      threads.decrementAndGet();
       inside--;
       changing &= !changes;
       left.signalAll();

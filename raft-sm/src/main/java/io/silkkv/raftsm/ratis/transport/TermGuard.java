@@ -53,6 +53,13 @@ final class TermGuard implements ServerInterceptor {
     return replica == null || replica.gate().isIdle();
   }
 
+  /** Null if the replica may become a candidate by itself. Call it under the division's lock. */
+  @Nullable String obstacleToCampaign(RaftServer.Division division) {
+    return isIdle(division.getMemberId().getGroupId())
+        ? Campaigns.obstacle(division)
+        : "this replica still handles a request";
+  }
+
   /** The gate stays, because a request may outlast its group, and the group may come back. */
   private Replica replica(RaftGroupId group) {
     return replicas.computeIfAbsent(

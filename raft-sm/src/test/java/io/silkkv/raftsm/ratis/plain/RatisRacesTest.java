@@ -59,7 +59,7 @@ class RatisRacesTest {
   @Test
   void aCandidateLeadsInATermThatItHasNotWon() throws Exception {
     n1.peers().grantVotes(request -> request.getCandidateTerm() == 1);
-    synchronized (division) {
+    synchronized (n1.division()) {
       n1.campaign();
       await().until(() -> isIn("changeToLeader"));
       // It lacks the previous entry, so this does not wait for the election's thread.

@@ -1,5 +1,6 @@
 package io.silkkv.ops.status;
 
+import io.silkkv.node.platform.ReleaseVersion;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
@@ -49,13 +50,15 @@ public final class ClusterStatus {
   }
 
   /**
-   * Whether all nodes are ready, no replica is damaged, all shards have a leader that commits and
-   * that their voters hear, and no full disk refuses their writes. An empty group needs no leader.
+   * Whether all nodes are ready and none is too old, no replica is damaged, all shards have a
+   * leader that commits and that their voters hear, and no full disk refuses their writes. An empty
+   * group needs no leader.
    */
   public boolean healthy() {
     return nodes.values().stream()
             .map(StatusOrFailure::status)
             .allMatch(node -> node != null && node.getReady() && node.getFault().isEmpty())
+        && outdated().isEmpty()
         && full().isEmpty()
         && replicas.values().stream()
             .flatMap(byNode -> byNode.values().stream())
@@ -63,6 +66,15 @@ public final class ClusterStatus {
         && nodes.keySet().stream().allMatch(node -> unheardAt(node).isEmpty())
         && map.groups().stream().allMatch(group -> stalledMillis(group.number()) == 0)
         && map.all().stream().noneMatch(shard -> leader(shard.groupNumber()).isEmpty());
+  }
+
+  /** The nodes whose release is too old for this one. They count for no majority. */
+  List<NodeStatus> outdated() {
+    return nodes.values().stream()
+        .map(StatusOrFailure::status)
+        .filter(Objects::nonNull)
+        .filter(node -> ReleaseVersion.isTooOld(node.getVersion()))
+        .toList();
   }
 
   /** The groups that have a leader, which their voter on this node does not hear. */

@@ -298,10 +298,7 @@ public final class StatusText {
   }
 
   private List<String> outdated() {
-    return status.nodes().values().stream()
-        .map(StatusOrFailure::status)
-        .filter(Objects::nonNull)
-        .filter(node -> ReleaseVersion.isTooOld(node.getVersion()))
+    return status.outdated().stream()
         .map(node ->
             "node "
                 + node.getNodeId()

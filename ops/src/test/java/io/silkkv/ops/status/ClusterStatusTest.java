@@ -105,6 +105,17 @@ class ClusterStatusTest {
   }
 
   @Test
+  void aNodeOfTooOldAReleaseIsUnhealthyThoughItIsReady() {
+    ShardMap map = cluster(2, 1);
+    n2.setVersion("0.6.0+5f3a91c7");
+    assertThat(status(map).healthy()).isTrue();
+
+    n2.setVersion("0.5.0+5f3a91c7");
+    assertThat(status(map).healthy()).isFalse();
+    assertThat(lines(map, false)).anyMatch(line -> line.contains("n2 runs a release before 0.6.0"));
+  }
+
+  @Test
   void aNodeThatIsNotReadyIsNamedWithItsCause() {
     ShardMap map = cluster(2, 1);
     n2.setReady(false).addProblems("contact: reaches no leader");

@@ -7,7 +7,6 @@ import io.silkkv.raftsm.group.LossTerms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -24,11 +23,6 @@ import java.util.UUID;
  * @param shards the directory of the node's shards
  */
 public record AcceptedLosses(FileSystem files, Path shards) {
-  /** See {@link LossTerms#lastLoss}. */
-  public static Optional<String> lastOf(long group, long term) {
-    return LossTerms.lastLoss(group, term);
-  }
-
   /** Durable when it returns. */
   void add() throws IOException {
     files.createDirectories(directory());

@@ -9,6 +9,8 @@ import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
+import io.silkkv.raftsm.rollback.MarkStore;
+import io.silkkv.raftsm.rollback.RollbackDetector;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
 import java.util.Collections;
@@ -22,6 +24,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.StateMachine;
 
 /** Apache Ratis, with the checks of its files that it does not make itself. Thread-safe. */
@@ -32,6 +35,7 @@ public final class RatisConsensus implements Consensus {
   private final StartingGroups disk;
   private final LogBudget logBudget;
   private final RaftTransport transport;
+  private final RollbackDetector rollbacks;
 
   /** The newest state machine of each group; Ratis may make a second one. */
   private final ConcurrentMap<Long, KvStateMachine> machines = new ConcurrentHashMap<>();
@@ -58,12 +62,30 @@ public final class RatisConsensus implements Consensus {
             environment.nanoTime());
     this.transport =
         RaftHost.transport(options, files, environment.listener(), meter, environment.nanoTime());
+    this.rollbacks =
+        new RollbackDetector(
+            options.peerId(),
+            MarkStore.open(files, options.dataDirectory()),
+            environment.listener(),
+            transport.blocking());
+    transport.marks().serve(rollbacks);
     disk.prepareAll();
     this.host = RaftHost.start(options, transport, this::newMachine, environment.listener());
+    for (RaftGroupId id : host.server().getGroupIds()) {
+      watch(host.server().getDivision(id));
+    }
+    rollbacks.start();
+    host.everyTick("marking how far the peers have come", rollbacks::tick);
     host.everyTick(
         "looking after the groups", () -> machines.values().forEach(KvStateMachine::tick));
     // Their first elections are a timeout away.
     machines.values().forEach(machine -> machine.member().enforce());
+  }
+
+  private void watch(RaftServer.Division division) {
+    rollbacks.add(
+        division.getMemberId().getGroupId().getUuid().getLeastSignificantBits(),
+        new MarkedDivision((KvStateMachine) division.getStateMachine(), division));
   }
 
   private StateMachine newMachine(RaftGroupId group) {
@@ -89,6 +111,7 @@ public final class RatisConsensus implements Consensus {
     }
     var division = host.open(spec);
     KvStateMachine machine = Objects.requireNonNull(machines.get(spec.number()));
+    watch(division);
     machine.logIsOpen(division, logBudget);
     transport.exchangeLag(RaftGroupId.valueOf(spec.groupId()), machine.group().lag());
     machine.member().enforce();
@@ -109,6 +132,7 @@ public final class RatisConsensus implements Consensus {
   public void remove(UUID groupId) throws IOException {
     long number = groupId.getLeastSignificantBits();
     Optional<KvStateMachine> machine = Optional.ofNullable(machines.get(number));
+    rollbacks.remove(number);
     machine.ifPresent(KvStateMachine::beginClose);
     host.remove(RaftGroupId.valueOf(groupId));
     machines.remove(number);
@@ -153,6 +177,7 @@ public final class RatisConsensus implements Consensus {
 
   @Override
   public void close() {
+    rollbacks.close();
     machines.values().forEach(KvStateMachine::beginClose);
     host.close();
   }

@@ -102,6 +102,7 @@ class SharedGroupsTest {
     for (String node : ALL) {
       // No sweep removes these.
       FileUtils.deleteFully(directory.resolve(node + "/shards/accepted-losses"));
+      FileUtils.deleteFully(directory.resolve(node + "/shards/history"));
       await()
           .untilAsserted(() -> {
             cluster.server(node).sweep(shard -> false);

@@ -110,7 +110,8 @@ class ChaosIT {
         "corrupt-log",
         "lost-files",
         "old-files",
-        "greedy-client");
+        "greedy-client",
+        "stalled-threads");
   }
 
   @Test

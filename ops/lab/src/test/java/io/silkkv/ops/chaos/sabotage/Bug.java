@@ -57,6 +57,17 @@ enum Bug {
   /** A backup pins its shards while writes go on. */
   CUT_WITHOUT_HOLD("flushes", ChaosPlan.Order.RANDOM, 0, "backups"),
 
+  /** A follower's thread appends what it has checked in an earlier term. */
+  LATE_APPEND(
+      "stalled-threads",
+      ChaosPlan.Order.RANDOM,
+      Bug.ELECTION_MILLIS,
+      "replicas",
+      "linearizability",
+      "exactly-once",
+      "set and scans",
+      "acknowledged for good"),
+
   /** Keys live only half as long as they were told. */
   TTLS_HALVED("transfers", ChaosPlan.Order.RANDOM, 0, "expiry"),
 

@@ -56,6 +56,10 @@ public final class SabotageAgent {
   /** Called by the JVM; the argument names a {@link Bug}. */
   public static void premain(String argument, Instrumentation instrumentation) {
     System.err.println("SABOTAGE: this node has the bug " + argument);
+    if (Bug.valueOf(argument) == Bug.LATE_APPEND) {
+      // As with eight CPUs, so that a stalled event loop seldom has the next leader's connections.
+      System.setProperty("org.apache.ratis.thirdparty.io.netty.eventLoopThreads", "16");
+    }
     changes(Bug.valueOf(argument)).forEach(change -> change.install(instrumentation));
   }
 
@@ -93,6 +97,10 @@ public final class SabotageAgent {
           List.of(
               new Change("io.silkkv.raftsm.propose.HoldingSink", named("append"), NotHeld.class),
               new Change("io.silkkv.node.serve.backup.BackupCut", named("pin"), LatePin.class));
+      case LATE_APPEND ->
+          List.of(
+              new Change(
+                  "io.silkkv.raftsm.ratis.transport.TermGate", named("awaitTurn"), AtOnce.class));
       case TTLS_HALVED ->
           List.of(
               new Change(
@@ -160,6 +168,23 @@ public final class SabotageAgent {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false) boolean isNew) {
       isNew &= ThreadLocalRandom.current().nextInt(100) > 0;
+    }
+  }
+
+  /** The method returns true without running. */
+  public static final class AtOnce {
+    private AtOnce() {}
+
+    @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+    static boolean enter() {
+      return true;
+    }
+
+    // What is assigned becomes the method's result.
+    @SuppressWarnings("UnusedVariable")
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return(readOnly = false) boolean result) {
+      result = true;
     }
   }
 

@@ -77,6 +77,11 @@ class SabotageIT {
   }
 
   @Test
+  void lateAppend() throws Exception {
+    assertFound(Bug.LATE_APPEND);
+  }
+
+  @Test
   void ttlsHalved() throws Exception {
     assertFound(Bug.TTLS_HALVED);
   }

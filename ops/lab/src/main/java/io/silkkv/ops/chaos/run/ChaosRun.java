@@ -139,6 +139,11 @@ public final class ChaosRun {
       ReplicaCheck replicas = new ReplicaCheck(cluster, nanoClock);
       others.addAll(replicas.awaitEqual());
       watch.sample();
+      if (!LeakCheck.baseline(watch.samples()).isEmpty()) {
+        stages.begin("waiting for idle threads to end");
+        pause(LeakCheck.POOLS_IDLE);
+        watch.sample();
+      }
       List<ResourceSample> samples = watch.samples();
       others.addAll(LeakCheck.baseline(samples));
       others.addAll(plan.goal() == ChaosPlan.Goal.SOAK ? LeakCheck.growth(samples) : List.of());

@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.run;
 
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Trend;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,9 @@ import java.util.stream.Collectors;
  */
 final class LeakCheck {
   private static final String NAME = "leaks";
+
+  /** Pools grow around a stalled thread, and those of gRPC and Ratis shrink after a minute. */
+  static final Duration POOLS_IDLE = Duration.ofSeconds(65);
 
   /** A JVM that compiles and fills its pools is no baseline, one that replays its log even less. */
   private static final double SETTLED_SECONDS = 10;

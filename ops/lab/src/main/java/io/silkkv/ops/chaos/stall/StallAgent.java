@@ -83,7 +83,12 @@ public final class StallAgent {
     ServerSocketChannel server =
         ServerSocketChannel.open(StandardProtocolFamily.UNIX)
             .bind(UnixDomainSocketAddress.of(socket));
-    Thread.ofVirtual().start(() -> serve(server));
+    start(() -> serve(server));
+  }
+
+  /** A virtual thread would bring carriers and pollers, which count as the node's threads. */
+  private static void start(Runnable task) {
+    Thread.ofPlatform().name("stall-agent").daemon().start(task);
   }
 
   /** A hook of {@link Places}. */
@@ -122,7 +127,7 @@ public final class StallAgent {
     try {
       out.println();
       // Not on the thread that stalls: if that is interrupted, it would close the channel.
-      var _ = stall.hit().thenAcceptAsync(out::println, Thread::startVirtualThread);
+      var _ = stall.hit().thenAcceptAsync(out::println, StallAgent::start);
       var _ = in.readLine();
     } finally {
       kind.stall = null;

@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
+import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
@@ -107,6 +108,8 @@ public final class StallAgent {
         stall(
             new BufferedReader(Channels.newReader(connection, UTF_8)),
             new PrintWriter(Channels.newWriter(connection, UTF_8), true));
+      } catch (SocketException reset) {
+        // The stall began just as its connection ended, and its place was left unread.
       } catch (IOException failure) {
         throw new UncheckedIOException(failure);
       }

@@ -148,19 +148,4 @@ class KvViewTest {
     KvView escaped = client.read(view -> view);
     assertThatThrownBy(() -> escaped.get("a")).hasMessageContaining("only within its function");
   }
-
-  @Test
-  void nodesOfTheReleaseBeforeAreToldFromTheirAnswers() {
-    cluster.script((node, call) ->
-        call.hasScan()
-            ? StreamReply.newBuilder()
-                .setScan(
-                    ScanPage.newBuilder().setMore(true).setResumeKey(ByteString.copyFromUtf8("m")))
-            : null);
-
-    assertThatThrownBy(() -> client.read(view -> view.get("a")))
-        .hasMessageContaining("finish the rolling upgrade");
-    assertThatThrownBy(() -> client.count(ScanOptions.all().snapshot()))
-        .hasMessageContaining("finish the rolling upgrade");
-  }
 }

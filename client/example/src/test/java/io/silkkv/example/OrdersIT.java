@@ -8,6 +8,7 @@ import io.silkkv.client.Key;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvException;
+import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.client.TypedClient;
 import io.silkkv.client.TypedPage;
@@ -127,7 +128,9 @@ class OrdersIT {
     List<KvEntry> expected = client.page(open, 3).entries().subList(1, 3);
     TypedClient<Key, String> index = client.typed(Codec.KEY, Codec.UTF8);
 
-    assertThat(client.page(rest.snapshot(), 2).entries()).isEqualTo(expected);
+    try (KvScan snapshot = client.scan(rest.snapshot())) {
+      assertThat(snapshot).toIterable().containsExactlyElementsOf(expected);
+    }
     assertThat(client.<List<KvEntry>>transact(tx -> tx.scan(rest))).isEqualTo(expected);
     assertThat(index.async().read(view -> view.scanAsync(rest)).join())
         .isEqualTo(index.read(view -> view.scan(rest)))

@@ -27,8 +27,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("system")
 @Needs(Tool.GIT_HISTORY)
+@Timeout(value = 30, unit = TimeUnit.MINUTES) // The first test also builds the release.
 class UpgradeIT {
   private static final Release PREVIOUS = Release.previous();
   private static final Duration DEADLINE = Duration.ofMinutes(1);

@@ -248,13 +248,19 @@ class ConsoleFaultsIT {
     Path token = dir.resolve("mia.token");
     String ca = Objects.requireNonNull(root.get("SILKKV_CACERT"));
     Map<String, String> mia = Map.of("SILKKV_CACERT", ca, "SILKKV_TOKEN_FILE", token.toString());
-    for (String command :
-        List.of("status --json", "placement explain --shards", "why --json", "slow")) {
+    // What shows that a command has answered. Which nodes had slow calls is a matter of chance.
+    for (var answer :
+        List.of(
+            Map.entry("status --json", "n1"),
+            Map.entry("placement explain --shards", "n1"),
+            Map.entry("why --json", "\"busiestKeys\": \\[\\s*\\{\\s*\"calls\""),
+            Map.entry("slow", "\\bn[123]\\b"))) {
+      String command = answer.getKey();
       TestCluster.within(LIMIT)
           .untilAsserted(() -> {
             assertThat(run(root, command)).containsAnyOf("secret/", "first/");
             assertThat(run(mia, command))
-                .contains("n1")
+                .containsPattern(answer.getValue())
                 .doesNotContain("secret/", "first/", "long/");
           });
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Of the last commit. Without a network, Maven needs what this build has downloaded. */
-@Tag("system")
+@Tag("soak")
 @Needs({Tool.ROOT, Tool.GIT_HISTORY, Tool.CURL})
 @Timeout(1200)
 class FreshCloneIT {

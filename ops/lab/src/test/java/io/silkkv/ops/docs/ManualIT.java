@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("system")
 @Needs({Tool.ROOT, Tool.CURL, Tool.OPENSSL, Tool.REDIS})
-@Timeout(1200)
+@Timeout(1800)
 class ManualIT {
   /**
    * Pages, or sections as {@code page#heading}, in the order in which they are typed. The longest

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The trial of the scenario {@code features}. Its times decide nothing. */
-@Tag("system")
+@Tag("soak")
 @Needs({Tool.ETCD, Tool.REDIS})
 class BenchFeaturesIT {
   @TempDir private Path dir;

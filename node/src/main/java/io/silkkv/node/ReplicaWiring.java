@@ -10,6 +10,7 @@ import io.silkkv.node.boot.NodeVolumes;
 import io.silkkv.node.boot.StartSteps;
 import io.silkkv.node.cluster.incarnation.OwnIncarnation;
 import io.silkkv.node.cluster.incarnation.PeerIncarnations;
+import io.silkkv.node.cluster.map.LeaseReads;
 import io.silkkv.node.cluster.map.ReplicaDirectory;
 import io.silkkv.node.cluster.map.ServerReplicas;
 import io.silkkv.node.cluster.map.ShardMapHolder;
@@ -158,6 +159,7 @@ final class ReplicaWiring {
                 disks.logs()::usableBytes));
     started.findShardsIn(maps::map);
     started.closeEntriesOn(channels.threads()::own);
+    started.leaseWhile(new LeaseReads(maps::map));
     started.receiveOnlyIf(disks.logs()::takesEntries);
     started.compressEntries(config.get(Setting.RAFT_COMPRESS_ENTRIES));
     resources.countTraffic(

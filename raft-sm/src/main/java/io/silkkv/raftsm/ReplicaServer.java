@@ -21,8 +21,10 @@ import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.propose.EntrySpacing;
 import io.silkkv.raftsm.propose.ProposalThreads;
+import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.ratis.RatisConsensus;
 import io.silkkv.raftsm.repair.FetchedCopies;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.runtime.FairShare;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.shard.EngineMerger;
@@ -40,6 +42,7 @@ import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -48,6 +51,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -87,6 +91,9 @@ public final class ReplicaServer implements AutoCloseable {
 
   /** Set while the node starts. */
   private volatile LongSupplier logSyncs = () -> 0;
+
+  /** Set while the node starts. */
+  private volatile BooleanSupplier leasesWanted = () -> false;
 
   private final EntrySpacing entrySpacing = new EntrySpacing();
 
@@ -298,6 +305,8 @@ public final class ReplicaServer implements AutoCloseable {
     try {
       RaftGroup raft = consensus().open(spec);
       ReadGate gate = raft.gate();
+      gate.leaseWhile(() -> leasesWanted.getAsBoolean());
+      Duration unchallenged = pulse().shortestLimit();
       GroupReplica group =
           new GroupReplica(
               raft,
@@ -308,9 +317,9 @@ public final class ReplicaServer implements AutoCloseable {
                   threads::afterMicros,
                   platform.nanoTime(),
                   sessionBytes,
-                  // Appending takes Ratis' lock, under which a vote is fsynced. A lease excludes
-                  // one.
-                  () -> gate.leaseHeld() ? callersLoop.get() : null,
+                  // Appending takes Ratis' lock, under which a vote is fsynced. Voters that
+                  // have just followed this leader ask for none.
+                  () -> gate.hasMajority(unchallenged) ? callersLoop.get() : null,
                   entrySpacing::nanos));
       open.add(group);
       return group;
@@ -481,6 +490,20 @@ public final class ReplicaServer implements AutoCloseable {
 
   private StoredReplicas stored() {
     return new StoredReplicas(options, files, stores, checkpoints, consensus(), listener);
+  }
+
+  /**
+   * Leaders ask for {@linkplain Replica#holdsLease leases} while this holds. Their voters then wait
+   * an election timeout before they replace them.
+   *
+   * @param wanted is asked for each request, and may change at any moment
+   */
+  public void leaseWhile(BooleanSupplier wanted) {
+    leasesWanted = wanted;
+  }
+
+  public Pulse pulse() {
+    return consensus().pulse();
   }
 
   private Consensus consensus() {

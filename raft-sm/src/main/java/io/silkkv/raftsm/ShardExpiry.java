@@ -115,8 +115,8 @@ final class ShardExpiry implements Expirer.Shard, Timekeeper.Log {
   }
 
   @Override
-  public boolean leaseHeld() {
-    return replica.group().gate().leaseHeld();
+  public boolean hasMajority() {
+    return replica.group().gate().hasMajority();
   }
 
   @Override

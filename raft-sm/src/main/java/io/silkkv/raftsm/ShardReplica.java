@@ -148,6 +148,12 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return now.gate().leaseHeld() && isServedBy(now);
   }
 
+  @Override
+  public boolean hasMajority() {
+    GroupReplica now = group;
+    return now.gate().hasMajority() && isServedBy(now);
+  }
+
   private boolean isServedBy(GroupReplica leader) {
     return leader.serves(shardId()) && !time.holdsReads();
   }
@@ -225,17 +231,14 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return reads;
   }
 
-  /**
-   * Whether the engine shows now all that was acknowledged anywhere before {@code maxAge} ago.
-   * Knows it from the lease or the last round of the leader, or from what the leader told.
-   */
+  /** Knows it from the last majority or round of the leader, or from what the leader told. */
   @Override
-  public boolean fresherThan(Duration maxAge) {
+  public long ageNanos() {
     GroupReplica now = group;
     ReadGate gate = now.gate();
-    long nanos = maxAge.toNanos();
-    return ((gate.leaseHeld() || gate.ageNanos() <= nanos) && isServedBy(now))
-        || gate.unlessSuspended(reads.ageNanos()) <= nanos;
+    long asLeader = gate.ageNanos();
+    return Math.min(
+        isServedBy(now) ? asLeader : Long.MAX_VALUE, gate.unlessSuspended(reads.ageNanos()));
   }
 
   /**

@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the code above a Raft library relies on. It holds for Ratis and for the model. */
 abstract class ConsensusContract {
@@ -35,6 +37,7 @@ abstract class ConsensusContract {
   private static final List<String> FOUNDERS = NODES.subList(0, 3);
 
   private final Set<String> running = new TreeSet<>();
+  private volatile boolean leases;
 
   /** Starts a node, and opens the group there with these members. */
   abstract void launch(String name, List<String> members, RaftSettings settings) throws IOException;
@@ -68,6 +71,7 @@ abstract class ConsensusContract {
 
   @Test
   void aLeaderWithoutAMajorityStepsDownAndTheNextOneDropsItsEntry() throws IOException {
+    leases = true;
     String old = found();
     long term = group(old).state().term();
     List<String> others = followers(old);
@@ -90,6 +94,7 @@ abstract class ConsensusContract {
 
   @Test
   void aTransferEndsTheLeaseFirstAndThenTheTerm() throws IOException {
+    leases = true;
     String old = found();
     String next = followers(old).get(0);
     await(() -> shard(old).holdsLease());
@@ -141,6 +146,7 @@ abstract class ConsensusContract {
 
   @Test
   void aLeaderWhoseDiskStallsIsReplacedPointsToItsSuccessorAndLeadsAgainLater() throws IOException {
+    leases = true;
     String old = found();
     long term = group(old).state().term();
     stallDisk(old, true);
@@ -162,6 +168,7 @@ abstract class ConsensusContract {
 
   @Test
   void aTransferTakesOneElectionWithoutTheOldLeadersDisk() throws IOException {
+    leases = true;
     String old = found();
     long term = group(old).state().term();
     String next = followers(old).get(0);
@@ -195,6 +202,7 @@ abstract class ConsensusContract {
 
   @Test
   void aTransferAmongFourVotersTakesOneElection() throws IOException {
+    leases = true;
     for (String name : NODES) {
       start(name, NODES);
     }
@@ -208,8 +216,10 @@ abstract class ConsensusContract {
     assertThat(group(next).state().term()).isEqualTo(term + 1);
   }
 
-  @Test
-  void followersOfALeaderThatHangsUpDoNotWaitForTheirTimers() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void followersOfALeaderThatHangsUpDoNotWaitForTheirTimers(boolean promised) throws IOException {
+    leases = promised;
     RaftSettings patient =
         TestSettings.withElectionTimeouts(
             SETTINGS, SETTINGS.electionTimeoutMin(), Duration.ofDays(20));
@@ -307,6 +317,7 @@ abstract class ConsensusContract {
 
   private void start(String name, List<String> members, RaftSettings settings) throws IOException {
     launch(name, members, settings);
+    server(name).leaseWhile(() -> leases);
     running.add(name);
   }
 

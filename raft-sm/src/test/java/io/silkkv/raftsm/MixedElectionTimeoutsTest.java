@@ -22,6 +22,7 @@ class MixedElectionTimeoutsTest {
     try (HostCluster cluster =
         new HostCluster(directory, name -> name.equals("n1") ? PATIENT : HostCluster.fast())) {
       ReadGate gate = cluster.startAll().gate("n1");
+      gate.leaseWhile(() -> true);
       await()
           .ignoreExceptions()
           .until(() ->

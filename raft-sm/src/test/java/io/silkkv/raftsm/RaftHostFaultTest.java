@@ -125,7 +125,7 @@ class RaftHostFaultTest {
       awaitApplied(cluster, victim, 3);
       Awaitility.await()
           .during(Duration.ofSeconds(2))
-          .until(() -> cluster.gate(leader).leaseHeld());
+          .until(() -> cluster.gate(leader).hasMajority());
 
       assertThat(cluster.fatals()).isEmpty();
       cluster.division(leader).close();

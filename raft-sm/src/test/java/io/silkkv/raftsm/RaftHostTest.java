@@ -33,10 +33,13 @@ class RaftHostTest {
   }
 
   @Test
-  void leaderHoldsALeaseAndFollowersDoNot() throws Exception {
+  void aLeaderThatAsksHoldsALeaseAndFollowersDoNot() throws Exception {
     String leader = cluster.awaitLeader();
     ReadGate gate = cluster.gate(leader);
 
+    Awaitility.await().until(gate::hasMajority);
+    assertThat(gate.leaseHeld()).isFalse();
+    gate.leaseWhile(() -> true);
     Awaitility.await().until(gate::leaseHeld);
     assertThat(gate.confirm(Runnable::run).get()).isEqualTo(ReadGate.Outcome.CONFIRMED);
     for (String name : cluster.others(leader)) {

@@ -79,13 +79,13 @@ class ReplicaClusterTest {
       }
       String leader = cluster.awaitLeader(2);
       ShardReplica replica = cluster.replica(leader, 2);
-      Awaitility.await().until(replica::holdsLease);
+      Awaitility.await().until(replica::hasMajority);
       replica.readBarrier().get();
       assertThat(cluster.get(leader, 2, "k1")).isEqualTo(value(1, 100));
 
       String next = cluster.others(leader).get(0);
       replica.group().transferLeadership(next).get();
-      assertThat(replica.holdsLease()).isFalse();
+      assertThat(replica.hasMajority()).isFalse();
       assertThat(cluster.awaitLeader(2)).isEqualTo(next);
       assertThat(cluster.get(next, 2, "k49")).isEqualTo(value(49, 100));
 
@@ -171,9 +171,9 @@ class ReplicaClusterTest {
       cluster.put(2, "k", value(1, 10));
       String leader = cluster.awaitLeader(2);
       ShardReplica replica = cluster.replica(leader, 2);
-      Awaitility.await().until(replica::holdsLease);
+      Awaitility.await().until(replica::hasMajority);
       cluster.others(leader).forEach(cluster::stop);
-      Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> !replica.holdsLease());
+      Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> !replica.hasMajority());
       assertThatThrownBy(() -> replica.readBarrier().get())
           .hasCauseInstanceOf(ProposalException.class);
     }

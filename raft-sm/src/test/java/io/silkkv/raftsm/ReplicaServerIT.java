@@ -67,11 +67,11 @@ class ReplicaServerIT {
     assertThat(cluster.content("n2", SHARD)).isEqualTo(cluster.content("n1", SHARD));
     assertThat(cluster.content("n3", SHARD)).isEqualTo(cluster.content("n1", SHARD));
     assertThat(leader.state().proposedEntries()).isLessThan(500);
-    assertThat(leader.holdsLease()).isTrue();
+    assertThat(leader.hasMajority()).isTrue();
     leader.readBarrier().get();
 
     ShardReplica follower = replica(follower());
-    assertThat(follower.holdsLease()).isFalse();
+    assertThat(follower.hasMajority()).isFalse();
     assertRefused(follower.propose(put("x", 1)), Reason.NOT_LEADER);
     assertRefused(follower.readBarrier(), Reason.NOT_LEADER);
   }

@@ -254,7 +254,7 @@ class SharedGroupsTest {
   void aLeaderAnswersNoReadOnceItHasProposedTheRelease() throws Exception {
     found(30, ALONE, 30, 31);
     ShardReplica leaving = cluster.replica("n3", 31);
-    await().until(leaving::holdsLease);
+    await().until(leaving::hasMajority);
 
     whileApplyingWaits(
         30,
@@ -569,7 +569,7 @@ class SharedGroupsTest {
   }
 
   private static void assertNoRead(ShardReplica replica) {
-    assertThat(replica.holdsLease()).isFalse();
+    assertThat(replica.hasMajority()).isFalse();
     assertThat(replica.fresherThan(Duration.ofHours(1))).isFalse();
     CompletableFuture<Void> barrier = replica.readBarrier();
     assertThat(barrier).as("refused without a quorum round").isDone();

@@ -44,7 +44,7 @@ class ConfirmedReadsTest extends SettingsFixture {
     world.run(PAUSE.dividedBy(2));
     succeed(putOf("key", "new"));
     world.runUntil(() -> !up().host().isPaused());
-    assertThat(up().server().replica(DATA).holdsLease()).isTrue();
+    assertThat(up().server().replica(DATA).hasMajority()).isTrue();
 
     contacts = List.of(leader);
     List<CompletableFuture<StreamReply>> replies =

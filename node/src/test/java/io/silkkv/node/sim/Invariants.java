@@ -66,13 +66,21 @@ final class Invariants {
     }
   }
 
-  /** Whether a replica would answer for a key from its own data, without asking anybody. */
+  /** Whether a replica would answer for a key from its own data, at most after a round. */
   static boolean serves(SimulatedCluster cluster, @Nullable ShardReplica replica, ByteString key) {
     Shard widest = replica == null ? null : cluster.firstSeen(replica.shardId());
     return widest != null
         && widest.contains(key)
         && (replica.end() == null || replica.end().compareTo(Slice.wrap(key.toByteArray())) > 0)
-        && replica.holdsLease();
+        && (replica.holdsLease() || (replica.hasMajority() && !isDeposed(cluster, replica)));
+  }
+
+  /** Without a lease, a leader learns that only when it asks for its next read. */
+  private static boolean isDeposed(SimulatedCluster cluster, ShardReplica leader) {
+    long term = leader.group().state().term();
+    return cluster.running().stream()
+        .map(up -> up.server().group(leader.group().number()))
+        .anyMatch(member -> member != null && member.state().term() > term);
   }
 
   private void oneOwnerPerKey(List<Running> running) {

@@ -224,7 +224,7 @@ class StrandedLocksTest extends TransactionFixture {
                         .anyMatch(up ->
                             !up.host().isPaused()
                                 && up.server().replica(5) != null
-                                && up.server().replica(5).holdsLease()),
+                                && up.server().replica(5).hasMajority()),
                 Duration.ofSeconds(15)))
         .isTrue();
 

@@ -4,6 +4,7 @@ import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.member.GroupSpec;
 import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
+import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
 import java.util.List;
@@ -51,6 +52,9 @@ public interface Consensus extends AutoCloseable {
 
   /** Whether a group has files beside the shards, with or without a log. */
   boolean hasFiles(long number) throws IOException;
+
+  /** The signal of life between this node and its peers. */
+  Pulse pulse();
 
   /** Tells where peers are, whatever the logs say. */
   void introduce(List<PeerSpec> peers);

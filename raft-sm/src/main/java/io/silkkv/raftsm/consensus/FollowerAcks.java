@@ -24,6 +24,15 @@ public final class FollowerAcks {
   private final long[] tickets = new long[REMEMBERED];
 
   @GuardedBy("this")
+  private final boolean[] askedForPromise = new boolean[REMEMBERED];
+
+  @GuardedBy("this")
+  private boolean promised;
+
+  @GuardedBy("this")
+  private long newestPromised;
+
+  @GuardedBy("this")
   private long lastTicket;
 
   @GuardedBy("this")
@@ -55,11 +64,12 @@ public final class FollowerAcks {
    * A request with this call id exists since {@code nanos}, and has a ticket of {@link
    * PendingReads}.
    */
-  synchronized void sending(long callId, long nanos, long ticket) {
+  synchronized void sending(long callId, long nanos, long ticket, boolean asksForPromise) {
     int slot = (int) (callId % REMEMBERED);
     callIds[slot] = callId;
     createdAt[slot] = nanos;
     tickets[slot] = ticket;
+    askedForPromise[slot] = asksForPromise;
     lastSent = nanos;
     lastTicket = ticket;
   }
@@ -89,11 +99,20 @@ public final class FollowerAcks {
       acknowledged = true;
       newest = created;
     }
+    if (askedForPromise[slot] && (!promised || created - newestPromised > 0)) {
+      promised = true;
+      newestPromised = created;
+    }
     return tickets[slot];
   }
 
   /** When the newest acknowledged request was created; empty when none was acknowledged. */
   synchronized OptionalLong newest() {
     return acknowledged ? OptionalLong.of(newest) : OptionalLong.empty();
+  }
+
+  /** Like {@link #newest}, of the requests that asked for a promise. */
+  synchronized OptionalLong newestPromised() {
+    return promised ? OptionalLong.of(newestPromised) : OptionalLong.empty();
   }
 }

@@ -1,7 +1,7 @@
 package io.silkkv.raftsm.consensus;
 
 /**
- * The pauses of one log index: ticks in a row in which it was behind and did not move. Not
+ * The pauses of one log index: milliseconds in which it was behind and did not move. Not
  * thread-safe.
  */
 final class IndexPauses {
@@ -16,18 +16,18 @@ final class IndexPauses {
     this.longestRemembered = longestRemembered;
   }
 
-  void observe(long now, boolean behind) {
+  void observe(long now, boolean behind, long elapsed) {
     if (now != index && current <= longestRemembered) {
       longest = Math.max(longest, current);
     }
-    current = now == index && behind && wasBehind ? current + 1 : 0;
+    current = now == index && behind && wasBehind ? current + elapsed : 0;
     index = now;
     wasBehind = behind;
   }
 
   /** Ends the current pause without remembering it. */
   void interrupt() {
-    observe(index, false);
+    observe(index, false, 0);
   }
 
   long index() {

@@ -1,38 +1,25 @@
 package io.silkkv.raftsm.consensus;
 
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a follower's last contact with its leader, and starts an early election once that leader
- * has closed its stream.
+ * What a voter has heard of its group's leaders and candidates, and what it has promised.
  *
- * <p>Silence may be a pause, so the library waits a random time beyond the shortest election
- * timeout. A leader whose stream has ended, and that opens no other, is most likely dead. Its
- * followers then campaign as soon as that timeout has passed, one after the other. The library's
- * own timer could fire at the same moment, and the election begins with a pre-vote, so a wrong
- * guess endangers no lease and deposes no leader that a majority hears.
+ * <p>A leader that wants a lease asks for a promise in its requests: no vote for anybody else, the
+ * voter included, until the shortest election timeout has passed. Only time or a later leader ends
+ * that. A closed connection does not, because a firewall can reset one, and neither does a request
+ * that asks for nothing. A voter that restarts has forgotten its promises, so it starts with one.
  *
  * <p>One per group. Thread-safe, without locks.
  */
 public final class LeaderMonitor {
-  /** Voters heard the last request a little later, or count from the end of its fsync. */
-  private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-  /** Between two followers: the first one's pre-vote must reach the second in this time. */
-  private static final long STAGGER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
-  /** A candidate that has this voter's pre-vote is left alone for so long. */
-  private static final long ELECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-
   /**
    * A leader's request.
    *
@@ -42,78 +29,87 @@ public final class LeaderMonitor {
    */
   public record Heard(String leader, long term, long at) {}
 
+  /**
+   * @param asked the last request of the same term that asked for a promise
+   */
+  private record Requests(Heard last, @Nullable Heard asked) {}
+
+  private record Candidates(long term, Set<String> peers) {}
+
   private record LeaseEnd(long term, CompletableFuture<Boolean> known) {}
 
-  /** This node's member of the group. */
-  public interface Follower {
-    String self();
-
-    /** Empty while the group is not here. */
-    Collection<String> voters();
-
-    /**
-     * Begins an election with its pre-vote, if this member follows and may campaign.
-     *
-     * @param due asked last, while the member takes no request
-     */
-    void campaign(BooleanSupplier due);
-
-    /**
-     * Lets this member forget its leader, as a candidate does. Ratis takes a granted pre-vote for a
-     * sign of life of the known leader, and would refuse all further rounds for an election
-     * timeout.
-     *
-     * @param due asked last, while the member takes no request
-     */
-    default void forgetLeader(BooleanSupplier due) {}
-  }
-
-  private final long group;
-  private final Follower follower;
   private final long promiseNanos;
+  private final long startedAt;
   private final LongSupplier nanoTime;
-  private final ScheduledExecutorService timer;
-  private final AtomicReference<@Nullable Heard> last = new AtomicReference<>();
+  private final AtomicReference<@Nullable Requests> requests = new AtomicReference<>();
 
-  /** The last request after which a stream ended. A leader has more than one stream. */
-  private final AtomicReference<@Nullable Heard> beforeEnd = new AtomicReference<>();
+  private final AtomicReference<Candidates> candidates =
+      new AtomicReference<>(new Candidates(-1, Set.of()));
 
   private final AtomicReference<LeaseEnd> leaseEnd =
       new AtomicReference<>(new LeaseEnd(-1, new CompletableFuture<>()));
 
-  private volatile long supportedAt;
-
-  /** The term of the last candidate that is likely to win. */
-  private volatile long successorTerm = -1;
-
   /**
    * @param promise the shortest election timeout
-   * @param timer may wait for the library's lock
+   * @param startedAt when the process began to take requests, by the nano clock
    */
-  public LeaderMonitor(
-      long group,
-      Follower follower,
-      Duration promise,
-      LongSupplier nanoTime,
-      ScheduledExecutorService timer) {
-    this.group = group;
-    this.follower = follower;
+  public LeaderMonitor(Duration promise, long startedAt, LongSupplier nanoTime) {
     this.promiseNanos = promise.toNanos();
+    this.startedAt = startedAt;
     this.nanoTime = nanoTime;
-    this.timer = timer;
-    this.supportedAt = nanoTime.getAsLong() - ELECTION_NANOS;
   }
 
   /** A request has come, and is not answered yet. */
-  public void heard(String leader, long term) {
-    Heard next = new Heard(leader, term, nanoTime.getAsLong());
-    // A deposed leader is rejected, and must not erase the promise to its successor.
-    last.updateAndGet(known -> known != null && term < known.term ? known : next);
+  public void heard(String leader, long term, boolean asksForPromise) {
+    requests.updateAndGet(known -> {
+      // A deposed leader is rejected, and must not erase the promise to its successor.
+      if (known != null && term < known.last.term) {
+        return known;
+      }
+      // Read here, so that of two requests at once the later time stays.
+      Heard next = new Heard(leader, term, nanoTime.getAsLong());
+      Heard before = known != null && known.last.term == term ? known.asked : null;
+      return new Requests(next, asksForPromise ? next : before);
+    });
   }
 
   /** The last request of the newest leader; null before the first. */
   public @Nullable Heard last() {
-    return last.get();
+    Requests known = requests.get();
+    return known == null ? null : known.last;
+  }
+
+  /** The request whose promise holds now; null if none does. */
+  public @Nullable Heard promise() {
+    Requests known = requests.get();
+    Heard asked = known == null ? null : known.asked;
+    return asked != null && nanoTime.getAsLong() - asked.at < promiseNanos ? asked : null;
+  }
+
+  /** Whether a promise of an earlier process may still hold. */
+  public boolean hasJustStarted() {
+    return nanoTime.getAsLong() - startedAt < promiseNanos;
+  }
+
+  /** Whether no promise binds this voter. */
+  public boolean mayVote() {
+    return !hasJustStarted() && promise() == null;
+  }
+
+  /** A candidate asks for this voter's real vote. Call it before the library enters that term. */
+  public void askedBy(String candidate, long term) {
+    candidates.updateAndGet(known -> {
+      Set<String> peers = new HashSet<>(known.term == term ? known.peers : Set.of());
+      peers.add(candidate);
+      return term < known.term ? known : new Candidates(term, peers);
+    });
+  }
+
+  /** Those that have asked for a vote in a term, unless a leader of it was heard. */
+  public Set<String> candidates(long term) {
+    Candidates known = Objects.requireNonNull(candidates.get());
+    Heard last = last();
+    return known.term == term && (last == null || last.term < term) ? known.peers : Set.of();
   }
 
   /**
@@ -124,66 +120,5 @@ public final class LeaderMonitor {
     LeaseEnd asked = new LeaseEnd(term, new CompletableFuture<>());
     LeaseEnd newest = leaseEnd.updateAndGet(known -> known.term >= term ? known : asked);
     return (newest.term == term ? newest : asked).known;
-  }
-
-  /** This member has given a candidate its pre-vote. */
-  public void supported() {
-    supportedAt = nanoTime.getAsLong();
-  }
-
-  /**
-   * A candidate is likely to win, and gets the usual time however slow it is: an early election
-   * would depose it before its first heartbeat. Either it has this member's real vote, or it asked
-   * for that while the promise held, which means that the leader hands over.
-   */
-  public void expectSuccessor(long candidateTerm) {
-    successorTerm = candidateTerm;
-  }
-
-  /** A stream has ended that brought requests of this peer. Never waits. */
-  public void hungUp(String peerId) {
-    Heard heard = last.get();
-    if (heard == null || !heard.leader.equals(peerId) || heard.equals(beforeEnd.getAndSet(heard))) {
-      return;
-    }
-    List<String> rivals =
-        follower.voters().stream().filter(id -> !id.equals(peerId)).sorted().toList();
-    int place = rivals.indexOf(follower.self());
-    if (place >= 0) {
-      BooleanSupplier gone = () -> isVacantSince(heard);
-      long wait = heard.at + promiseNanos - nanoTime.getAsLong();
-      Runnable forget =
-          () -> {
-            if (gone.getAsBoolean()) {
-              follower.forgetLeader(gone);
-            }
-          };
-      var _ = timer.schedule(forget, wait, TimeUnit.NANOSECONDS);
-      // By group, so that one survivor does not get all the leaderships.
-      int rank = Math.floorMod(place + group, rivals.size());
-      long first = heard.at + promiseNanos + MARGIN_NANOS + rank * STAGGER_NANOS;
-      // Periods differ, so two that have split a vote do not collide again.
-      campaignAt(first, (rivals.size() + rank) * STAGGER_NANOS, heard);
-    }
-  }
-
-  private boolean isVacantSince(Heard heard) {
-    return heard.equals(last.get()) && successorTerm <= heard.term;
-  }
-
-  /** Repeats, as others may have heard the leader later; in the end the library's timer remains. */
-  private void campaignAt(long at, long period, Heard heard) {
-    if (at - heard.at > 2 * promiseNanos) {
-      return;
-    }
-    Runnable attempt =
-        () -> {
-          if (isVacantSince(heard)) {
-            follower.campaign(
-                () -> isVacantSince(heard) && nanoTime.getAsLong() - supportedAt >= ELECTION_NANOS);
-            campaignAt(nanoTime.getAsLong() + period, period, heard);
-          }
-        };
-    var _ = timer.schedule(attempt, at - nanoTime.getAsLong(), TimeUnit.NANOSECONDS);
   }
 }

@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +30,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #confirm} succeeds only if a majority has accepted requests of the read's term that
  *       were sent after the call, and this node still leads in that term. Tickets decide the order,
  *       never a clock; see {@link PendingReads}.
- *   <li>The lease counts from when a request was created, not from its reply, and only if the
- *       follower accepted it in the current term. It is shorter than the time for which that
- *       follower then refuses to vote. It does not count across a suspend of the machine.
+ *   <li>The lease counts from when a request was created, not from its reply, and only if that
+ *       asked for a promise, and the follower accepted it in the current term. It is shorter than
+ *       the time for which that follower then refuses to vote. It does not count across a suspend
+ *       of the machine.
  *   <li>A leader suspends its lease before it tells a follower to campaign, and ends it before any
  *       voter is released from that promise. A lease that has ended never comes back in its term.
  *   <li>While the members change, "a majority" is one of both configurations. The only voter of a
@@ -42,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * wait: the leader acknowledges a write, and announces its commit, only after applying it. So reads
  * do not queue behind writes. Ratis' own reads are not used, because they break invariants 2 and 3
  * (docs/ratis.md). The lease saves the round, but is wrong if both of the node's clocks stand
- * still, so it serves linearizable reads only where the operator has chosen that.
+ * still, and voters must wait for its end. So a leader has one only where the operator has chosen
+ * that.
  *
  * <p>Thread-safe. The lock is a leaf: nothing is called under it but {@link Leadership} and {@link
  * FollowerAcks}.
@@ -81,6 +84,12 @@ public final class ReadGate {
 
   /** Written under the lock, read without it. */
   private volatile @Nullable Proof proof;
+
+  /** Like {@link #proof}, of the requests that asked for a promise. */
+  private volatile @Nullable Proof promises;
+
+  /** Set once, by the server. */
+  private volatile BooleanSupplier leaseWanted = () -> false;
 
   /** Written under the lock, read without it. */
   private volatile Pause pause;
@@ -126,16 +135,40 @@ public final class ReadGate {
 
   /** Whether a read that starts now is linearizable, provided that clocks run. Never blocks. */
   public boolean leaseHeld() {
+    return holds(promises, leaseNanos.getAsLong());
+  }
+
+  /**
+   * Whether a majority has followed this leader for about the last election timeout, and it is not
+   * handing over. Without promises that proves nothing, so it may decide only timing.
+   */
+  public boolean hasMajority() {
+    return holds(proof, leaseNanos.getAsLong());
+  }
+
+  /** Like {@link #hasMajority()}, within a time of the caller's. */
+  public boolean hasMajority(Duration within) {
+    return holds(proof, within.toNanos());
+  }
+
+  /** Says when requests ask for promises. It may change at any moment; see invariant 3. */
+  public void leaseWhile(BooleanSupplier condition) {
+    leaseWanted = condition;
+  }
+
+  /** Whether the next request is to ask for a promise. */
+  public boolean wantsLease() {
+    return leaseWanted.getAsBoolean();
+  }
+
+  private boolean holds(@Nullable Proof p, long nanos) {
     // In this order: terms only grow, so the term after "ready" tells in which term it was said.
-    Proof p = proof;
     long now = nanoTime.getAsLong();
     Pause paused = pause;
     if (!view.leaderReady() || (now - paused.until < 0 && (p == null || p.term <= paused.term))) {
       return false;
     }
-    if (p != null
-        && now - p.quorumAt < leaseNanos.getAsLong()
-        && suspends.noneBetween(p.quorumAt, now)) {
+    if (p != null && now - p.quorumAt < nanos && suspends.noneBetween(p.quorumAt, now)) {
       return p.term == view.term() && p.term > endedTerm;
     }
     return alone();
@@ -242,8 +275,8 @@ public final class ReadGate {
   }
 
   /** An appender is about to send a request, which exists since {@code nanos}. */
-  public void onSending(FollowerAcks acks, long callId, long nanos) {
-    acks.sending(callId, nanos, pendingReads.drawTicket());
+  public void onSending(FollowerAcks acks, long callId, long nanos, boolean asksForPromise) {
+    acks.sending(callId, nanos, pendingReads.drawTicket(), asksForPromise);
   }
 
   /** A follower accepted a request as coming from its leader. */
@@ -251,7 +284,7 @@ public final class ReadGate {
     long ticket = acks.acknowledge(callId);
 
     synchronized (this) {
-      Proof p = computeProof();
+      Proof p = computeProof(FollowerAcks::newest);
       if (p != null) {
         Proof last = proof;
         long age = nanoTime.getAsLong() - p.quorumAt;
@@ -260,6 +293,9 @@ public final class ReadGate {
           roundTripNanos = age;
         }
         proof = p;
+      }
+      if (wantsLease()) {
+        promises = computeProof(FollowerAcks::newestPromised);
       }
     }
     pendingReads.onAcknowledged(acks, ticket);
@@ -272,12 +308,12 @@ public final class ReadGate {
   }
 
   @GuardedBy("this")
-  private @Nullable Proof computeProof() {
+  private @Nullable Proof computeProof(Function<FollowerAcks, OptionalLong> newestOf) {
     if (!view.leader()) {
       return null;
     }
     long term = view.term();
-    OptionalLong current = quorumTime(view.peers(), term);
+    OptionalLong current = quorumTime(view.peers(), term, newestOf);
     if (current.isEmpty()) {
       return null;
     }
@@ -285,7 +321,7 @@ public final class ReadGate {
     Collection<String> previous = view.previousPeers();
     if (!previous.isEmpty()) {
       // While members change, both majorities must agree.
-      OptionalLong old = quorumTime(previous, term);
+      OptionalLong old = quorumTime(previous, term, newestOf);
       if (old.isEmpty()) {
         return null;
       }
@@ -296,7 +332,8 @@ public final class ReadGate {
 
   /** The newest time such that a majority acknowledged requests created at or after it. */
   @GuardedBy("this")
-  private OptionalLong quorumTime(Collection<String> members, long term) {
+  private OptionalLong quorumTime(
+      Collection<String> members, long term, Function<FollowerAcks, OptionalLong> newestOf) {
     boolean member = members.contains(view.self());
     int needed = members.size() / 2 + 1 - (member ? 1 : 0);
     long now = nanoTime.getAsLong();
@@ -308,7 +345,7 @@ public final class ReadGate {
     for (String peer : members) {
       Appender appender = appenders.get(peer);
       if (appender != null && appender.acks.term() == term) {
-        OptionalLong newest = appender.acks.newest();
+        OptionalLong newest = newestOf.apply(appender.acks);
         if (newest.isPresent()) {
           ages[count++] = now - newest.getAsLong();
         }

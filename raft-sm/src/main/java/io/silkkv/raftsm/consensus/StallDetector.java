@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * and need no disk, so nobody else would replace it. There are three kinds of evidence:
  *
  * <ul>
- *   <li>Its log syncs nothing for 0.7 election timeouts, while a majority without it has synced
- *       more.
- *   <li>For any other reason an entry gets no closer to its commit for that long, and a follower
- *       shows in a takeover check that it would do better ({@link SuccessorSearch}).
+ *   <li>Its log syncs nothing for the limit of the node's pulse, while a majority without it has
+ *       synced more.
+ *   <li>For any other reason an entry gets no closer to its commit for 0.7 election timeouts, and a
+ *       follower shows in a takeover check that it would do better ({@link SuccessorSearch}).
  *   <li>It was elected while far behind in applying its log, and a follower that is not has got
  *       that log. The election itself cannot prevent this, because the longest log must be able to
  *       win.
@@ -31,20 +32,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Busy disks and lossy links pause now and then, so each limit grows to three times the pauses
  * that have lately ended by themselves.
  *
- * <p>Time is counted in ticks, so a pause of the process is no stall. One per group. {@link #tick}
- * is confined to one thread; any thread may call the rest.
+ * <p>Its caller counts the time, in which a pause of the process is no stall. One per group. {@link
+ * #tick} is confined to one thread; any thread may call the rest.
  */
 public final class StallDetector {
-  /** The time between two calls of {@link #tick}. */
-  public static final Duration TICK = Duration.ofMillis(100);
-
   static final int PAUSE_FACTOR = 3;
 
-  /** A shorter election timeout says nothing about disks. */
-  private static final long MIN_TICKS = 7;
+  /** A shorter election timeout says nothing about links. */
+  private static final long MIN_MILLIS = 700;
 
   /** A pause is remembered for one to two such periods. */
-  private static final int MEMORY_TICKS = 300;
+  private static final long MEMORY_MILLIS = 30_000;
 
   /** Why a leader abdicates. */
   public enum Cause {
@@ -92,10 +90,11 @@ public final class StallDetector {
   private final Leadership view;
   private final Log log;
   private final ReadGate gate;
-  private final long limitTicks;
+  private final Supplier<Duration> diskLimit;
+  private final long limitMillis;
 
   /** Longer than the others need to replace a leader. */
-  private final long failoverTicks;
+  private final long failoverMillis;
 
   // Confined to the thread that ticks.
   private final IndexPauses own;
@@ -104,31 +103,42 @@ public final class StallDetector {
   private final Map<String, IndexPauses> followers = new HashMap<>();
   private @Nullable SuccessorSearch search;
   private long abdicatedTerm = -1;
-  private long ticks;
-  private long ticksTakingOffice;
+  private long memoryMillis;
+
+  /** Of the present tick. */
+  private long elapsed;
+
+  private long millisTakingOffice;
 
   // Written by the thread that ticks.
   private volatile boolean diskStalled;
-  private volatile long ticksWithoutCommit;
-  private volatile long ticksUntilTrusted;
+  private volatile long millisWithoutCommit;
+  private volatile long millisUntilTrusted;
 
-  /** How many more ticks without a leader this replica leaves to the others. */
-  private final AtomicLong ticksUntilCampaign = new AtomicLong();
+  /** How much more time without a leader this replica leaves to the others. */
+  private final AtomicLong millisUntilCampaign = new AtomicLong();
 
   /**
    * @param electionTimeout the shortest
+   * @param diskLimit the longest silence that the delays of this node explain
    */
   public StallDetector(
-      long group, Leadership view, Log log, ReadGate gate, Duration electionTimeout) {
+      long group,
+      Leadership view,
+      Log log,
+      ReadGate gate,
+      Duration electionTimeout,
+      Supplier<Duration> diskLimit) {
+    this.diskLimit = diskLimit;
     this.group = group;
     this.view = view;
     this.log = log;
     this.gate = gate;
-    this.limitTicks = Math.max(MIN_TICKS, electionTimeout.dividedBy(TICK) * 7 / 10);
-    this.failoverTicks = 3 * Math.max(10, electionTimeout.dividedBy(TICK));
+    this.limitMillis = Math.max(MIN_MILLIS, electionTimeout.toMillis() * 7 / 10);
+    this.failoverMillis = 3 * Math.max(1_000, electionTimeout.toMillis());
     // A longer pause was a real stall, and must not delay the answer to the next one.
-    this.own = new IndexPauses(4 * limitTicks);
-    this.replication = new IndexPauses(4 * limitTicks);
+    this.own = new IndexPauses(4 * limitMillis);
+    this.replication = new IndexPauses(4 * limitMillis);
   }
 
   /** From an abdication because of the disk until the next sync. */
@@ -142,12 +152,12 @@ public final class StallDetector {
    * others have had their time and elected nobody.
    */
   public boolean hasAbdicated() {
-    return diskStalled || ticksUntilCampaign.get() > 0;
+    return diskStalled || millisUntilCampaign.get() > 0;
   }
 
   /** A leader has told this replica to take over. */
   public void invited() {
-    ticksUntilCampaign.set(0);
+    millisUntilCampaign.set(0);
   }
 
   /**
@@ -155,12 +165,12 @@ public final class StallDetector {
    * leadership in a circle.
    */
   public boolean maySucceed() {
-    return !diskStalled && ticksUntilTrusted == 0;
+    return !diskStalled && millisUntilTrusted == 0;
   }
 
   /** True for two failovers after an abdication because of the replication. */
   public boolean hasJustFailedToReplicate() {
-    return ticksUntilTrusted > Math.max(0, MEMORY_TICKS - 2 * failoverTicks);
+    return millisUntilTrusted > Math.max(0, MEMORY_MILLIS - 2 * failoverMillis);
   }
 
   /**
@@ -168,13 +178,16 @@ public final class StallDetector {
    * that is longer than a failover.
    */
   public Duration stalled() {
-    long waited = ticksWithoutCommit;
-    return waited < failoverTicks ? Duration.ZERO : TICK.multipliedBy(waited);
+    long waited = millisWithoutCommit;
+    return waited < failoverMillis ? Duration.ZERO : Duration.ofMillis(waited);
   }
 
   /** Call it from a thread that never waits for the disk. */
-  public void tick() {
-    if (++ticks % MEMORY_TICKS == 0) {
+  public void tick(Duration sinceLast) {
+    elapsed = sinceLast.toMillis();
+    memoryMillis += elapsed;
+    if (memoryMillis >= MEMORY_MILLIS) {
+      memoryMillis = 0;
       own.age();
       replication.age();
       followers.values().forEach(IndexPauses::age);
@@ -184,29 +197,29 @@ public final class StallDetector {
     long committed = log.committedIndex();
     boolean leads = view.leader();
     boolean waiting = leads && Math.max(synced, log.sentIndex()) > committed;
-    commits.observe(committed, waiting);
-    ticksWithoutCommit = commits.current();
-    ticksUntilTrusted = Math.max(0, ticksUntilTrusted - 1);
-    ticksUntilCampaign.updateAndGet(
-        left -> left == 0 ? 0 : log.hearsLeader() ? failoverTicks : left - 1);
+    commits.observe(committed, waiting, elapsed);
+    millisWithoutCommit = commits.current();
+    millisUntilTrusted = Math.max(0, millisUntilTrusted - elapsed);
+    millisUntilCampaign.updateAndGet(
+        left -> left == 0 ? 0 : log.hearsLeader() ? failoverMillis : Math.max(0, left - elapsed));
     if (diskStalled) {
       diskStalled = synced == own.index();
-      own.observe(synced, true);
+      own.observe(synced, true, elapsed);
     } else if (leads) {
       judgeDisk(term, synced);
     } else {
-      own.observe(synced, false);
+      own.observe(synced, false, elapsed);
       followers.values().forEach(IndexPauses::interrupt);
     }
     if (leads && term != abdicatedTerm) {
       boolean onlyOwnSyncIsMissing = synced <= committed && isReplicated(committed + 1);
-      replication.observe(progress(committed), waiting && !onlyOwnSyncIsMissing);
+      replication.observe(progress(committed), waiting && !onlyOwnSyncIsMissing, elapsed);
     } else {
       replication.interrupt();
     }
     judgeReplication(term);
-    ticksTakingOffice = leads && !view.leaderReady() ? ticksTakingOffice + 1 : 0;
-    if (ticksTakingOffice > 0 && term != abdicatedTerm) {
+    millisTakingOffice = leads && !view.leaderReady() ? millisTakingOffice + elapsed : 0;
+    if (millisTakingOffice > 0 && term != abdicatedTerm) {
       judgeApply(term, synced);
     }
   }
@@ -215,16 +228,16 @@ public final class StallDetector {
     long last = Math.max(synced, log.sentIndex());
     for (String voter : view.peers()) {
       if (log.answers(voter) && log.matchIndex(voter) >= last && log.wouldServeSooner(voter)) {
-        abdicate(term, voter, Cause.APPLY, ticksTakingOffice);
+        abdicate(term, voter, Cause.APPLY, millisTakingOffice);
         return;
       }
     }
   }
 
   private void judgeDisk(long term, long synced) {
-    own.observe(synced, view.isMajority(voter -> log.matchIndex(voter) > synced));
+    own.observe(synced, view.isMajority(voter -> log.matchIndex(voter) > synced), elapsed);
     long usualPause = Math.max(own.recent(), observeFollowers(view.peers()));
-    if (isStall(own.current(), usualPause)) {
+    if (isStall(own.current(), Math.min(limitMillis, diskLimit.get().toMillis()), usualPause)) {
       diskStalled = true;
       String successor = bestFirst(followers.keySet()).get(0);
       abdicate(term, successor, Cause.DISK, own.current());
@@ -232,7 +245,7 @@ public final class StallDetector {
   }
 
   private void judgeReplication(long term) {
-    if (!isStall(replication.current(), replication.recent())) {
+    if (!isStall(replication.current(), limitMillis, replication.recent())) {
       search = null;
       return;
     }
@@ -247,20 +260,20 @@ public final class StallDetector {
     List<String> candidates = bestFirst(view.peers().stream().filter(available).toList());
     String successor = search.successor(replication.current(), candidates);
     if (successor != null) {
-      ticksUntilCampaign.set(failoverTicks);
-      ticksUntilTrusted = MEMORY_TICKS;
+      millisUntilCampaign.set(failoverMillis);
+      millisUntilTrusted = MEMORY_MILLIS;
       abdicate(term, successor, Cause.REPLICATION, replication.current());
     }
   }
 
-  private boolean isStall(long pause, long usualPause) {
-    return pause >= limitTicks && pause / PAUSE_FACTOR >= usualPause;
+  private static boolean isStall(long pause, long limit, long usualPause) {
+    return pause >= limit && pause / PAUSE_FACTOR >= usualPause;
   }
 
-  private void abdicate(long term, String successor, Cause cause, long stalledTicks) {
+  private void abdicate(long term, String successor, Cause cause, long stalledMillis) {
     abdicatedTerm = term;
     gate.endLease(term);
-    log.abdicate(term, successor, cause, TICK.multipliedBy(stalledTicks));
+    log.abdicate(term, successor, cause, Duration.ofMillis(stalledMillis));
   }
 
   /** Changes with each commit, and whenever a follower gets closer to the next entry to commit. */
@@ -288,7 +301,7 @@ public final class StallDetector {
         long match = log.matchIndex(voter);
         IndexPauses pauses =
             followers.computeIfAbsent(voter, id -> new IndexPauses(Long.MAX_VALUE));
-        pauses.observe(match, match < sent && log.answers(voter));
+        pauses.observe(match, match < sent && log.answers(voter), elapsed);
         common =
             match > own.index()
                 ? Math.min(common, Math.max(pauses.recent(), pauses.current()))

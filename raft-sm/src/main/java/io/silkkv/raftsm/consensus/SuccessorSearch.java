@@ -13,14 +13,17 @@ import org.jspecify.annotations.Nullable;
  * StallDetector#PAUSE_FACTOR} times as long as its check. On links that are equally slow, the
  * leader commits before that.
  *
- * <p>Times are ticks since the stall began. Not thread-safe.
+ * <p>Times are milliseconds since the stall began. Not thread-safe.
  */
 final class SuccessorSearch {
   /** Enough for a new connection between cold processes. */
-  private static final long SHORTEST_LIMIT = 10;
+  private static final long SHORTEST_LIMIT = 1_000;
 
   /** Of a takeover check, and of the pause before the next. */
-  private static final long LONGEST = 50;
+  private static final long LONGEST = 5_000;
+
+  /** A check counts as a multiple of this, since an acknowledgement may be just behind it. */
+  private static final long GRAIN = 100;
 
   private record Check(String follower, long began, CompletableFuture<Optional<Duration>> took) {}
 
@@ -51,9 +54,7 @@ final class SuccessorSearch {
     } else if (running == null && now >= nextCheck) {
       String follower = candidates.get((int) (failures % candidates.size()));
       long limit = Math.min(LONGEST, Math.max(SHORTEST_LIMIT, now / StallDetector.PAUSE_FACTOR));
-      running =
-          new Check(
-              follower, now, log.takeoverCheck(follower, StallDetector.TICK.multipliedBy(limit)));
+      running = new Check(follower, now, log.takeoverCheck(follower, Duration.ofMillis(limit)));
     }
     return null;
   }
@@ -62,8 +63,8 @@ final class SuccessorSearch {
     Optional<Duration> took = check.took.exceptionally(failure -> Optional.empty()).join();
     if (took.isPresent()) {
       // The round trip counts too, because it is long where all nodes lack CPU.
-      long ticks = Math.max(now - check.began, took.get().dividedBy(StallDetector.TICK) + 1);
-      passed = new Passed(check.follower, StallDetector.PAUSE_FACTOR * ticks);
+      long millis = Math.max(now - check.began, (took.get().toMillis() / GRAIN + 1) * GRAIN);
+      passed = new Passed(check.follower, StallDetector.PAUSE_FACTOR * millis);
     } else {
       passed = null;
       failures++;

@@ -70,7 +70,7 @@ public final class Timekeeper {
     /** Whether this replica leads, and has applied the entries of all earlier leaders. */
     boolean leaderReady();
 
-    boolean leaseHeld();
+    boolean hasMajority();
 
     CompletableFuture<?> propose(Command stamp);
   }
@@ -135,7 +135,7 @@ public final class Timekeeper {
       // Without origins the shard needs no timestamps, and no call ever waits for one.
       propose(() -> clock.stampRightAfter(logged).with(WallOrigins.NONE));
     }
-    if (!log.leaseHeld()) {
+    if (!log.hasMajority()) {
       grace = grace == 0 ? 0 : FIRST_GRACE_TICKS;
     } else if (due && stamping.get()) {
       grace = Math.max(0, grace - 1);

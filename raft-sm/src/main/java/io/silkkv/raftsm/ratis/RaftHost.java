@@ -32,7 +32,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -66,7 +65,7 @@ public final class RaftHost implements AutoCloseable {
   /** A replica that was removed may hear of it from the Raft library first. */
   private static final int UNEXPECTED_POLLS = 30;
 
-  /** Elections or reconnects that wait; beyond it they are found again later. */
+  /** Elections that wait; beyond it they are found again later. */
   private static final int QUEUED_TASKS = 256;
 
   private static final long ADD_TIMEOUT_SECONDS = 300;
@@ -77,7 +76,6 @@ public final class RaftHost implements AutoCloseable {
   private final ReplicaListener listener;
   private final ScheduledExecutorService watcher;
   private final ExecutorService elections;
-  private final ThreadPoolExecutor reconnects;
   private final DeadElections deadElections;
   private final AtomicLong callId = new AtomicLong();
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -102,13 +100,8 @@ public final class RaftHost implements AutoCloseable {
     this.transport = transport;
     this.listener = listener;
     this.watcher = Threads.timer(server.getId() + "-raft-watcher", 1);
-    this.elections = onDemand("-elections");
-    this.reconnects = onDemand("-reconnect");
+    this.elections = Threads.pool(Threads.named(server.getId() + "-elections"), 1, QUEUED_TASKS);
     this.deadElections = new DeadElections(server, transport, elections);
-  }
-
-  private ThreadPoolExecutor onDemand(String name) {
-    return Threads.pool(Threads.named(server.getId() + name), 1, QUEUED_TASKS);
   }
 
   /** The transport that {@link #start} takes; once per server. */
@@ -344,11 +337,10 @@ public final class RaftHost implements AutoCloseable {
   }
 
   private void startPolling() {
-    transport.watchForStalls();
+    transport.watchLeaders();
     // First, because the rest is less important.
     everyTick("looking at the Raft groups", this::pollGroups);
     everyTick("the clock of the read gates", transport::tick);
-    everyTick("looking for silent peers", this::reconnect);
 
     // Ends with the executor; poll() keeps its failures to itself.
     var _ =
@@ -364,12 +356,6 @@ public final class RaftHost implements AutoCloseable {
       }
     } catch (Error e) {
       listener.fatal("a periodic task of " + server.getId() + " failed", e);
-    }
-  }
-
-  private void reconnect() {
-    if (reconnects.getActiveCount() == 0) {
-      transport.reconnectSilentPeers(reconnects);
     }
   }
 
@@ -427,7 +413,6 @@ public final class RaftHost implements AutoCloseable {
     transport.beginClose();
     watcher.shutdownNow();
     elections.shutdownNow();
-    reconnects.shutdownNow();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.member.GroupSpec;
 import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
+import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import io.silkkv.raftsm.rollback.MarkStore;
@@ -153,6 +154,11 @@ public final class RatisConsensus implements Consensus {
   @Override
   public boolean hasFiles(long number) throws IOException {
     return ReplicaFiles.areIn(files, options.shardDirectory(number));
+  }
+
+  @Override
+  public Pulse pulse() {
+    return transport.pulse();
   }
 
   @Override

@@ -44,8 +44,14 @@ public interface Replica {
    */
   boolean canReadNow();
 
-  /** Whether such a read is linearizable provided that this node's clocks have not stood still. */
+  /**
+   * Whether such a read is linearizable provided that this node's clocks have not stood still.
+   * Among several voters, that needs their promises, for which a leader asks only with lease reads.
+   */
   boolean holdsLease();
+
+  /** Whether it leads, and a majority has lately followed it. That proves nothing about reads. */
+  boolean hasMajority();
 
   /**
    * Completes when a read of {@link #engine()} is linearizable; fails with {@link
@@ -74,7 +80,12 @@ public interface Replica {
   FollowerReads reads();
 
   /** Whether {@link #engine()} shows all that was acknowledged before {@code maxAge} ago. */
-  boolean fresherThan(Duration maxAge);
+  default boolean fresherThan(Duration maxAge) {
+    return ageNanos() <= maxAge.toNanos();
+  }
+
+  /** The least age for which {@link #fresherThan} holds; {@link Long#MAX_VALUE} if none does. */
+  long ageNanos();
 
   /**
    * Puts a command into the group's log and completes with its result once it is applied; fails

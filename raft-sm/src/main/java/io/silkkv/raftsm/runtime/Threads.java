@@ -104,6 +104,8 @@ public final class Threads {
           }
         };
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    // A cancelled task would still wake the thread.
+    timer.setRemoveOnCancelPolicy(true);
     return timer;
   }
 

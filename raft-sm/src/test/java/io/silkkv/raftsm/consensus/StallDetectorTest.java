@@ -32,7 +32,9 @@ class StallDetectorTest {
           Duration.ofSeconds(5),
           () -> 0,
           () -> Instant.EPOCH);
-  private StallDetector watch = new StallDetector(2, group, group, gate, Duration.ofSeconds(1));
+  private Duration diskLimit = Duration.ofMinutes(1);
+  private StallDetector watch =
+      new StallDetector(2, group, group, gate, Duration.ofSeconds(1), () -> diskLimit);
   private List<String> voters = List.of("a", "b", "c");
   private List<String> previous = List.of();
   private long sent;
@@ -135,15 +137,26 @@ class StallDetectorTest {
           && group.isMajority(voter -> synced.getOrDefault(voter, 0L) > committed)) {
         committed++;
       }
-      watch.tick();
+      watch.tick(Duration.ofMillis(100));
     }
+  }
+
+  @Test
+  void aCalmNodeGivesItsDiskOnlyTheLimitOfItsPulse() {
+    diskLimit = Duration.ofMillis(200);
+    run(10, "abc");
+
+    run(10, "bc");
+
+    assertThat(abdications).containsExactly("b after 200");
   }
 
   @Test
   void aStalledLeaderEndsItsLeaseAbdicatesOnceAndStaysOutUntilItSyncs() {
     FollowerAcks acks = new FollowerAcks("b", 5);
     gate.register(acks, () -> {}, () -> {});
-    gate.onSending(acks, 1, 0);
+    gate.leaseWhile(() -> true);
+    gate.onSending(acks, 1, 0, true);
     gate.onAcknowledged(acks, 1);
     run(7, "bc");
     assertThat(gate.leaseHeld()).isTrue();
@@ -237,7 +250,7 @@ class StallDetectorTest {
 
   @Test
   void aLongerElectionTimeoutGivesTheDiskMoreTime() {
-    watch = new StallDetector(3, group, group, gate, Duration.ofSeconds(10));
+    watch = new StallDetector(3, group, group, gate, Duration.ofSeconds(10), () -> diskLimit);
     run(100, "bc");
     assertThat(abdications).containsExactly("c after 7000");
   }
@@ -283,7 +296,7 @@ class StallDetectorTest {
   void anIdleLeaderIsNotStalled() {
     run(1, "abc");
     for (int tick = 0; tick < 100; tick++) {
-      watch.tick();
+      watch.tick(Duration.ofMillis(100));
     }
     assertThat(takeoverChecks).isEmpty();
     assertThat(watch.stalled()).isZero();

@@ -30,7 +30,7 @@ class TimekeeperTest {
         }
 
         @Override
-        public boolean leaseHeld() {
+        public boolean hasMajority() {
           return ready;
         }
 

@@ -10,6 +10,8 @@ import io.silkkv.raftsm.member.GroupSpec;
 import io.silkkv.raftsm.member.IncarnationCheck;
 import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
+import io.silkkv.raftsm.pulse.Elections;
+import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.status.ReplicaState;
@@ -31,6 +33,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** A node's Raft library in a {@link World}. {@code ConsensusContract} holds it and Ratis alike. */
 public final class ModelConsensus implements Consensus {
@@ -43,6 +46,10 @@ public final class ModelConsensus implements Consensus {
   final ReplicaServerOptions options;
   final GroupEnvironment environment;
   final LeaderCheck leaderCheck;
+  final Elections elections;
+  final long startedAt;
+  private final Pulse pulse;
+  private boolean closed;
   private final Disk disk;
   private final IncarnationCheck incarnation;
   private final ScheduledExecutorService ticker;
@@ -60,17 +67,65 @@ public final class ModelConsensus implements Consensus {
     this.incarnation = environment.listener().incarnation();
     this.ticker = host.timer("raft-watcher");
     this.leaderCheck = new LeaderCheck(this::ask, host.timer("stall-watch"));
+    this.startedAt = host.nanoTime().getAsLong();
+    ModelPulseLinks links = new ModelPulseLinks(this);
+    this.pulse =
+        new Pulse(
+            options.peerId(),
+            links,
+            this::members,
+            options.raft().electionTimeoutMin(),
+            host.timer("pulse"),
+            host.nanoTime());
+    this.elections =
+        new Elections(pulse, host.timer("vacancies"), host.timer("campaigns"), host.nanoTime());
     for (UUID id : disk.logs().keySet()) {
       start(id);
     }
     host.world().raftPorts().put(host.name(), this);
     everyTick("the groups", () -> List.copyOf(groups.values()).forEach(ModelGroup::tick));
+    everyTick("the streams of the pulse", links::tick);
+    pulse.listen(elections);
+    pulse.listen(
+        new Pulse.Listener() {
+          @Override
+          public void passed(Duration elapsed) {
+            List.copyOf(groups.values()).forEach(group -> group.passed(elapsed));
+          }
+        });
+    pulse.start();
     var _ =
         ticker.scheduleWithFixedDelay(
             () -> tasks.forEach(PeriodicTask::run),
             TICK_MILLIS,
             TICK_MILLIS,
             TimeUnit.MILLISECONDS);
+  }
+
+  private Set<String> members() {
+    Set<String> members = new TreeSet<>();
+    groups.values().forEach(group -> members.addAll(group.log.voters().all().keySet()));
+    return members;
+  }
+
+  @Override
+  public Pulse pulse() {
+    return pulse;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** The process that would accept a connection to a peer; null if there is none. */
+  @Nullable ModelConsensus reachable(String peerId) {
+    UUID own = incarnation.own();
+    return host.world().raftPorts().values().stream()
+        .filter(each -> each.options.peerId().equals(peerId) && each.host.isAlive() && !each.closed)
+        .filter(each -> each.incarnation.admits(own == null ? null : own.toString()))
+        .filter(each -> !incarnation.excludes(peerId))
+        .findAny()
+        .orElse(null);
   }
 
   private void start(UUID id) throws IOException {
@@ -120,6 +175,7 @@ public final class ModelConsensus implements Consensus {
     long number = groupId.getLeastSignificantBits();
     ModelGroup group = groups.remove(number);
     if (group != null) {
+      elections.remove(new UUID(0, number));
       group.close();
       group.releaseStores();
     }
@@ -152,16 +208,9 @@ public final class ModelConsensus implements Consensus {
 
   private CompletableFuture<BitSet> ask(String peerId, List<LeaderCheck.Question> questions) {
     World world = host.world();
-    ModelConsensus peer =
-        world.raftPorts().values().stream()
-            .filter(each -> each.options.peerId().equals(peerId) && each.host.isAlive())
-            .findAny()
-            .orElse(null);
-    UUID own = incarnation.own();
-    if (peer == null
-        || incarnation.excludes(peerId)
-        || !peer.incarnation.admits(own == null ? null : own.toString())
-        || world.isRaftCut(host, peer.host)) {
+    pulse.worked();
+    ModelConsensus peer = reachable(peerId);
+    if (peer == null || world.isRaftCut(host, peer.host)) {
       return CompletableFuture.completedFuture(new BitSet());
     }
     CompletableFuture<BitSet> answer = new CompletableFuture<>();
@@ -186,11 +235,6 @@ public final class ModelConsensus implements Consensus {
               && member.term() == questions.get(i).term());
     }
     return affirmed;
-  }
-
-  boolean isDead(String peerId) {
-    return host.world().raftPorts().values().stream()
-        .noneMatch(peer -> peer.options.peerId().equals(peerId) && peer.host.isAlive());
   }
 
   boolean diskTakes(long bytes) {
@@ -231,11 +275,13 @@ public final class ModelConsensus implements Consensus {
 
   @Override
   public void beginClose() {
+    pulse.stop();
     ticker.shutdown();
   }
 
   @Override
   public void close() {
+    closed = true;
     groups.values().forEach(ModelGroup::close);
   }
 }

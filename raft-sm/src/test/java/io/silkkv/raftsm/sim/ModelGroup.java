@@ -20,6 +20,9 @@ import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.RaftSettings;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.propose.ProposalException;
+import io.silkkv.raftsm.pulse.Elections;
+import io.silkkv.raftsm.pulse.Liveness;
+import io.silkkv.raftsm.pulse.Vacancy;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.status.ReplicaEvent;
@@ -37,6 +40,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,12 +51,9 @@ import org.jspecify.annotations.Nullable;
  * member that learns of its removal closes itself, and a learner is first offered a checkpoint.
  */
 final class ModelGroup
-    implements RaftGroup, GroupMember, Leadership, LeaderMonitor.Follower, StallDetector.Log {
+    implements RaftGroup, GroupMember, Leadership, Elections.Voter, StallDetector.Log {
   private static final int UNEXPECTED_POLLS = 30;
   private static final int PROBE_BYTES = 64 << 10;
-
-  /** The streams of a leader that lives end too, now and then. */
-  private static final int TICKS_PER_RESET = 20;
 
   /** Entries for a follower, or a heartbeat. */
   record Append(Position previous, List<ModelLog.Entry> entries, long committed, boolean voter) {
@@ -131,12 +132,7 @@ final class ModelGroup
     this.started = log.voters().contains(peerId());
     this.applier = node.host.pool("apply", 1, 1);
     this.watch =
-        new LeaderMonitor(
-            number,
-            this,
-            settings().electionTimeoutMin(),
-            node.host.nanoTime(),
-            node.host.timer("early-elections"));
+        new LeaderMonitor(settings().electionTimeoutMin(), node.startedAt, node.host.nanoTime());
     this.gate =
         new ReadGate(
             new UUID(0, number),
@@ -146,10 +142,13 @@ final class ModelGroup
             settings().readTimeout(),
             node.host.nanoTime(),
             node.host.wallClock());
-    this.stalls = new StallDetector(number, this, this, gate, settings().electionTimeoutMin());
+    this.stalls =
+        new StallDetector(
+            number, this, this, gate, settings().electionTimeoutMin(), node.pulse()::limit);
     this.hosted =
         new HostedGroup(start, applied, this::read, this, ban, () -> true, node.environment);
     hear();
+    node.elections.add(new UUID(0, number), this, watch, this);
   }
 
   /** Gives a member without a configuration its first. */
@@ -195,14 +194,10 @@ final class ModelGroup
       }
       return;
     }
-    stalls.tick();
     if (lead != null) {
       lead.tick();
     } else if (started && mayVote && now() - electionAt >= 0) {
       campaign(true, 0);
-    } else if (leader != null
-        && (node.isDead(leader) || world.random().nextInt(TICKS_PER_RESET) == 0)) {
-      watch.hungUp(leader);
     }
     hosted.tick(committed, applied);
     if (hosted.state().isCurrent() && node.host.isAlive()) {
@@ -217,6 +212,12 @@ final class ModelGroup
   }
 
   // ---- stalls
+
+  void passed(Duration elapsed) {
+    if (role != Role.STOPPED) {
+      stalls.tick(elapsed);
+    }
+  }
 
   /** A leader that abdicates learns of its successor only once it has stepped down. */
   boolean listens() {
@@ -345,16 +346,20 @@ final class ModelGroup
   }
 
   @Override
-  public Collection<String> voters() {
-    return peers();
+  public @Nullable Vacancy vacancy() {
+    return started && role == Role.FOLLOWER && votes() && mayVote && !stalls.hasAbdicated()
+        ? new Vacancy(new UUID(0, number), log.term, logEnd())
+        : null;
   }
 
   @Override
-  public void campaign(BooleanSupplier due) {
-    // Nobody says no in the model, so a candidate stays one, and tries again.
-    if (started && role != Role.STOPPED && votes() && due.getAsBoolean()) {
-      campaign(true, 0);
+  public boolean campaign(long term, BooleanSupplier due) {
+    if (vacancy() == null || term != log.term || !canSync() || !due.getAsBoolean()) {
+      return false;
     }
+    world.note(peerId() + " campaigns by agreement in group " + number);
+    campaign(false, 0);
+    return true;
   }
 
   /** Campaigns; in a pre-vote without raising the term. */
@@ -379,22 +384,29 @@ final class ModelGroup
     long election = ++elections;
     Ballot ballot = new Ballot(peerId(), log.term, logEnd(), preVote, forcedUntil);
     Set<String> votes = new HashSet<>();
-    Consumer<String> count =
-        voter -> {
-          if (election == elections
-              && votes.add(voter)
-              && log.voters().hasMajority(votes::contains)) {
+    Set<String> awaited = new HashSet<>();
+    BiConsumer<String, Boolean> count =
+        (voter, granted) -> {
+          if (election != elections) {
+            return;
+          }
+          awaited.remove(voter);
+          if (granted && votes.add(voter) && log.voters().hasMajority(votes::contains)) {
             win(preVote);
+          } else if (awaited.isEmpty()) {
+            stepDown();
           }
         };
     log.voters()
         .all()
         .forEach((peer, address) -> {
-          if (!peer.equals(peerId())) {
+          if (!peer.equals(peerId())
+              && (preVote || node.pulse().liveness(peer) != Liveness.SUSPECT)) {
+            awaited.add(peer);
             send(peer, address, voter -> voter.vote(ballot, this, count));
           }
         });
-    count.accept(peerId());
+    count.accept(peerId(), true);
   }
 
   private void win(boolean preVote) {
@@ -409,35 +421,39 @@ final class ModelGroup
     }
   }
 
-  private void vote(Ballot ballot, ModelGroup candidate, Consumer<String> count) {
+  private void vote(Ballot ballot, ModelGroup candidate, BiConsumer<String, Boolean> count) {
     if (lead != null && lead.hasRemoved(ballot.from(), ballot.last().index())) {
       reply(candidate, candidate::close);
       return;
     }
-    boolean leased =
-        world.now() >= ballot.forcedUntil()
-            && (lead != null || now() - heardAt < settings().electionTimeoutMin().toNanos());
-    if (!started || !mayVote || leased || !log.voters().contains(ballot.from())) {
+    if (!started || !mayVote || isBound(ballot) || !log.voters().contains(ballot.from())) {
+      reply(candidate, () -> count.accept(peerId(), false));
       return;
     }
     if (!ballot.preVote()) {
+      watch.askedBy(ballot.from(), ballot.term());
       learnTerm(ballot.term());
     }
-    boolean fit = isUpToDate(ballot.last());
     boolean free = ballot.preVote() || log.votedFor == null || log.votedFor.equals(ballot.from());
+    boolean granted = free && isUpToDate(ballot.last());
     long term = log.term;
     if (term > ballot.term()) {
       reply(candidate, () -> candidate.learnTerm(term));
-    } else if (fit && free && canSync()) {
-      if (ballot.preVote()) {
-        watch.supported();
-      } else {
+    } else if (canSync()) {
+      if (granted && !ballot.preVote()) {
         log.votedFor = ballot.from();
         postponeElection();
-        watch.expectSuccessor(ballot.term());
       }
-      reply(candidate, () -> count.accept(peerId()));
+      reply(candidate, () -> count.accept(peerId(), granted));
     }
+  }
+
+  /** Ratis refuses a pre-vote while it hears a leader, and the guard a vote under a promise. */
+  private boolean isBound(Ballot ballot) {
+    if (ballot.preVote()) {
+      return lead != null || now() - heardAt < settings().electionTimeoutMin().toNanos();
+    }
+    return lead == null && world.now() >= ballot.forcedUntil() && !watch.mayVote();
   }
 
   private Position logEnd() {
@@ -484,14 +500,15 @@ final class ModelGroup
   // ---- following
 
   /** Whether the sender of a request may lead. */
-  boolean follow(String peerId, long term) {
+  boolean follow(String peerId, long term, boolean asksForPromise) {
+    node.pulse().heard(peerId, true);
     if (term < log.term) {
       return false;
     }
     learnTerm(term);
     stepDown();
     hear();
-    watch.heard(peerId, term);
+    watch.heard(peerId, term, asksForPromise);
     ledBy(peerId);
     return true;
   }

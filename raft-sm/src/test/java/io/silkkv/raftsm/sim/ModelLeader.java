@@ -182,7 +182,11 @@ final class ModelLeader {
     }
     long call = calls++;
     follower.sentAt = group.now();
-    group.gate().onSending(follower.acks, call, follower.sentAt);
+    boolean promise = group.gate().wantsLease();
+    group.gate().onSending(follower.acks, call, follower.sentAt, promise);
+    if (follower.next <= log.lastIndex()) {
+      group.node.pulse().worked();
+    }
     Function<ModelGroup, Answer> request = request(follower);
     group.send(
         follower.peerId,
@@ -190,7 +194,7 @@ final class ModelLeader {
         peer -> {
           long logEnd = peer.lastIndex();
           Answer answer =
-              peer.follow(group.peerId(), term)
+              peer.follow(group.peerId(), term, promise)
                   ? request.apply(peer)
                   : peer.answer(Answer.Kind.BUSY, -1);
           Runnable reply = () -> peer.reply(group, () -> answered(follower, call, answer));

@@ -163,6 +163,10 @@ public final class World {
     return bytes <= link(from, to).maxBytes;
   }
 
+  boolean isCut(Host from, Host to) {
+    return link(from.name(), to.name()).cut;
+  }
+
   boolean isRaftCut(Host from, Host to) {
     return link(from.name(), to.name() + ":raft").cut;
   }

@@ -78,18 +78,10 @@ public final class LockAges {
 
   private @Nullable Moment currentAsOf(Replica replica) {
     Moment now = new Moment(nanoTime.getAsLong(), wallClock.millis());
-    if (replica.holdsLease()) {
-      return now;
-    }
-    long ageNanos = replica.reads().ageNanos();
-    if (ageNanos == Long.MAX_VALUE) {
-      return null;
-    }
-    // Only the replica knows whether its proof is from before a suspend. It ages while we ask.
-    Duration age = Duration.ofNanos(ageNanos).plusMillis(10);
-    return replica.fresherThan(age)
-        ? new Moment(now.nanos() - age.toNanos(), now.wallMillis() - age.toMillis())
-        : null;
+    long age = replica.ageNanos();
+    return age == Long.MAX_VALUE
+        ? null
+        : new Moment(now.nanos() - age, now.wallMillis() - Math.ceilDiv(age, 1_000_000));
   }
 
   private static @Nullable Moment later(@Nullable Moment one, @Nullable Moment other) {

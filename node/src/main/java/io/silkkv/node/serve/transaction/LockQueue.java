@@ -218,7 +218,7 @@ public final class LockQueue {
           open -> {
             if (nanosLeft.getAsLong() <= 0) {
               refuse("");
-            } else if (open || (replica.holdsLease() && heldOutOfOrder().isEmpty())) {
+            } else if (open || (replica.hasMajority() && heldOutOfOrder().isEmpty())) {
               checks += open ? 0 : 1;
               advance();
             } else {

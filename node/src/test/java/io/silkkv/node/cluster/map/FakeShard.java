@@ -235,8 +235,13 @@ public final class FakeShard {
     }
 
     @Override
-    public boolean fresherThan(Duration maxAge) {
-      return canReadNow() || reads.ageNanos() <= maxAge.toNanos();
+    public boolean hasMajority() {
+      return holdsLease();
+    }
+
+    @Override
+    public long ageNanos() {
+      return canReadNow() ? 0 : reads.ageNanos();
     }
 
     @Override

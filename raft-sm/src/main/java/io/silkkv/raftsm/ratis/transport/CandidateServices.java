@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.ratis.transport;
 
 import io.silkkv.raftsm.consensus.LeaderMonitor;
+import io.silkkv.raftsm.pulse.Liveness;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -100,10 +101,13 @@ final class CandidateServices implements GrpcServices {
   }
 
   private RequestVoteReplyProto ask(RequestVoteRequestProto request) throws IOException {
-    RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
-    transport.silentPeers().asked(voter, transport.nanoTime().getAsLong());
+    String voter = request.getServerRequest().getReplyId().toStringUtf8();
+    if (!request.getPreVote() && transport.pulse().liveness(voter) == Liveness.SUSPECT) {
+      // After another voter's refusal, Ratis would wait a whole election timeout for this one.
+      throw new IOException(voter + " has no pulse");
+    }
     RequestVoteReplyProto reply = grpc.requestVote(request);
-    transport.silentPeers().answered(voter);
+    transport.pulse().heard(voter, false);
     return reply;
   }
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * This node's open streams of entries, and the cure for a connection that is stuck. TCP holds
  * everything behind a lost packet, and after a long fault it retransmits only every two minutes.
- * Heartbeats have their own connection, so {@link SilentPeers} sees nothing of that.
+ * Heartbeats have their own connection, so the pulse sees nothing of that.
  *
  * <p>A new connection would make a slow link begin its large entry again and again. So it is made
  * only if a {@linkplain LinkProbes probe} is much quicker than the stream. Thread-safe.

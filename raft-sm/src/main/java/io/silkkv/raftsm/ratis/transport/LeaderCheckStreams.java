@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's streams to the {@link LeaderCheckService} of its peers. They share the connection of
- * the heartbeats, where no entry is in their way, and end with it when {@link SilentPeers} replaces
- * it. Thread-safe.
+ * the heartbeats, where no entry is in their way, and end with it when the pulse replaces it.
+ * Thread-safe.
  */
 final class LeaderCheckStreams implements LeaderCheck.Transport {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderCheckStreams.class);

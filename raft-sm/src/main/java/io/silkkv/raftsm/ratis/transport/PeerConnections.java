@@ -13,6 +13,7 @@ import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.stub.AbstractStub;
@@ -101,6 +102,16 @@ public final class PeerConnections {
       LOG.debug("there is no connection to {}", peer, closed);
     }
     grpc.getProxies().resetProxy(peer);
+  }
+
+  /**
+   * The channel of heartbeats, without gRPC's backoff: after a long outage that would delay the
+   * next connection by up to two minutes. May block.
+   */
+  Channel redial(RaftPeerId peer) throws IOException {
+    Object client = grpc.getProxies().getProxy(peer);
+    channels.getOrDefault(client, List.of()).forEach(ManagedChannel::resetConnectBackoff);
+    return ((AbstractStub<?>) RatisMember.HEARTBEAT_STUB.get(client)).getChannel();
   }
 
   private static ManagedChannel heartbeatsOf(Object client) {

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a follower that keeps up pass entries from the event loop straight to its log's thread. That
  * spares two wakeups for each request: of gRPC's executor, and of the loop when it asks for more.
- * The leader check stays on the loop too. Any other request may wait for the disk, and goes to a
- * pool. Must be the outermost interceptor. Thread-safe.
+ * The leader check and the pulse stay on the loop too. Any other request may wait for the disk, and
+ * goes to a pool. Must be the outermost interceptor. Thread-safe.
  */
 final class QuickAppends implements ServerInterceptor, ServerCallExecutorSupplier {
   private static final Logger LOG = LoggerFactory.getLogger(QuickAppends.class);
@@ -59,7 +59,9 @@ final class QuickAppends implements ServerInterceptor, ServerCallExecutorSupplie
   @Override
   public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-    return appends(method) || LeaderCheckService.SERVICE.equals(method.getServiceName())
+    return appends(method)
+            || LeaderCheckService.SERVICE.equals(method.getServiceName())
+            || PulseService.SERVICE.equals(method.getServiceName())
         ? Runnable::run
         : null;
   }

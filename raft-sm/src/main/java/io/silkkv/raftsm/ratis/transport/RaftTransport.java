@@ -6,9 +6,9 @@ import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.consensus.StallDetector;
 import io.silkkv.raftsm.group.ApplyLag;
 import io.silkkv.raftsm.options.RaftSettings;
+import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.VoteStore;
-import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.status.ReplicaEvent;
 import io.silkkv.raftsm.status.ReplicaListener;
@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -57,22 +56,13 @@ public final class RaftTransport {
   private final LongSupplier nanoTime;
   private final ReplicationMeter meter;
   private final Consumer<ReplicaEvent> events;
-  private final ConcurrentMap<RaftGroupId, StallDetector> stalls = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, TransferFinish> transfers = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, PromotionGate> probations = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, ApplyLag> lags = new ConcurrentHashMap<>();
   private final LagReports lagReports = new LagReports(lags::get);
 
-  /** They outlive their groups: a promise holds also for a group that is added again. */
-  private final ConcurrentMap<RaftGroupId, LeaderMonitor> leaderMonitors =
-      new ConcurrentHashMap<>();
-
-  /** The other timers may wait for the disk, or for a lock whose holder does. */
-  private final ScheduledExecutorService stallTimer;
-
-  private final ScheduledExecutorService earlyElections;
-  private final SilentPeers silentPeers = new SilentPeers();
+  private final LeaderWatch leaders;
   private final ApplyBacklog backlog =
       new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
   private final TermGuard terms;
@@ -113,17 +103,21 @@ public final class RaftTransport {
     this.terms = new TermGuard(this::division, settings.electionTimeoutMin());
     this.meter = meter;
     this.events = listener::event;
-    this.stallTimer = Threads.timer(peerId + "-stall-watch", 1);
     this.votes = votes;
     this.tls = tls;
     this.nanoTime = nanoTime;
-    this.earlyElections = Threads.timer(peerId + "-early-elections", 1);
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
     this.incarnation = new IncarnationGuard(peerId, listener.incarnation());
     this.takeoverChecks = new TakeoverChecks(peerId, this);
     this.entryStreams = new EntryStreams(this, new QuickReplies(lease, streams));
     this.rollCallStreams = new LeaderCheckStreams(peer -> sideChannels().heartbeats(peer), streams);
-    this.leaderCheck = new LeaderCheck(rollCallStreams, stallTimer);
+    this.leaders = new LeaderWatch(peerId, settings.electionTimeoutMin(), this);
+    LeaderCheck.Transport checks =
+        (peer, questions) -> {
+          pulse().worked();
+          return rollCallStreams.ask(peer, questions);
+        };
+    this.leaderCheck = new LeaderCheck(checks, leaders.timer());
   }
 
   /** The parameters to build the Raft server with. */
@@ -143,7 +137,7 @@ public final class RaftTransport {
                 this::leaderMonitor,
                 this::yieldIfInvited,
                 group -> stallWatch(group).ifPresent(StallDetector::invited),
-                peer -> silentPeers.heard(peer, nanoTime.getAsLong())),
+                pulse()::heard),
             votes,
             streams,
             nanoTime);
@@ -157,6 +151,7 @@ public final class RaftTransport {
                 .guard(builder)
                 .addService(takeoverChecks.service())
                 .addService(new LeaderCheckService(peerId, this::affirms).definition())
+                .addService(new PulseService(peerId, pulse()::answer).definition())
                 .addStreamTracerFactory(MeteringTracer.factory(meter))
                 .intercept(new NewMemberGuard(this::division))
                 .intercept(new AckGuard(this::durableIndex))
@@ -192,11 +187,13 @@ public final class RaftTransport {
     return division != null && division.getInfo().isLeader() && !division.getInfo().isLeaderReady();
   }
 
-  /** From now until {@link #beginClose}, a leader that cannot commit abdicates. */
-  public void watchForStalls() {
-    long millis = StallDetector.TICK.toMillis();
-    new PeriodicTask("looking for stalled logs", () -> stalls.values().forEach(StallDetector::tick))
-        .repeat(stallTimer, millis, millis);
+  /** From now until {@link #beginClose}, a leader that is gone or cannot commit is replaced. */
+  public void watchLeaders() {
+    leaders.start();
+  }
+
+  public Pulse pulse() {
+    return leaders.pulse();
   }
 
   boolean hasAbdicated(RaftGroupId group) {
@@ -218,12 +215,12 @@ public final class RaftTransport {
   }
 
   private boolean ask(RaftGroupId group, Predicate<StallDetector> question) {
-    StallDetector stall = stalls.get(group);
+    StallDetector stall = leaders.stalls(group);
     return stall != null && question.test(stall);
   }
 
   private Optional<StallDetector> stallWatch(RaftGroupId group) {
-    return Optional.ofNullable(stalls.get(group));
+    return Optional.ofNullable(leaders.stalls(group));
   }
 
   /** Whether an entry that arrived now would wait for nothing but its own sync. May block. */
@@ -251,21 +248,12 @@ public final class RaftTransport {
   }
 
   LeaderMonitor leaderMonitor(RaftGroupId group) {
-    return leaderMonitors.computeIfAbsent(
-        group,
-        id ->
-            new LeaderMonitor(
-                id.getUuid().getLeastSignificantBits(),
-                new DivisionFollower(peerId, id, this),
-                settings.electionTimeoutMin(),
-                nanoTime,
-                earlyElections));
+    return leaders.monitor(group);
   }
 
-  /** The server is about to close: from now on a leader that hangs up causes no election here. */
+  /** The server is about to close: from now on it suspects nobody. */
   public void beginClose() {
-    earlyElections.shutdown();
-    stallTimer.shutdown();
+    leaders.close();
     rollCallStreams.close();
   }
 
@@ -314,14 +302,7 @@ public final class RaftTransport {
     RaftServer.Division division = division(group);
     if (division != null) {
       Campaigns.guardTimer(division, () -> terms.obstacleToCampaign(division));
-      stalls.put(
-          group,
-          new StallDetector(
-              group.getUuid().getLeastSignificantBits(),
-              new DivisionView(() -> division),
-              new DivisionLog(division, transfer(group), this, events),
-              gate(group),
-              settings.electionTimeoutMin()));
+      leaders.add(division, new DivisionLog(division, transfer(group), this, events));
     }
     backlog.started(group);
     admitted.add(group);
@@ -413,7 +394,7 @@ public final class RaftTransport {
   /** Forgets a group that is no longer here. */
   public void forget(RaftGroupId group) {
     backlog.forget(group);
-    stalls.remove(group);
+    leaders.remove(group);
     gates.remove(group);
     transfers.remove(group);
     probations.remove(group);
@@ -439,14 +420,13 @@ public final class RaftTransport {
     rollCallStreams.tick();
   }
 
-  /** Replaces the connections to peers that answer nothing; that blocks the executor. */
-  public void reconnectSilentPeers(Executor executor) {
-    silentPeers.drain(nanoTime.getAsLong(), peer -> executor.execute(() -> reconnect(peer)));
-  }
-
   /** Blocks. */
   void reconnect(RaftPeerId peer) {
-    PeerConnections.of(Objects.requireNonNull(server)).reconnect(peer);
+    connections().reconnect(peer);
+  }
+
+  PeerConnections connections() {
+    return PeerConnections.of(Objects.requireNonNull(server));
   }
 
   SideChannels sideChannels() {
@@ -468,10 +448,6 @@ public final class RaftTransport {
 
   NodeTls tls() {
     return tls;
-  }
-
-  SilentPeers silentPeers() {
-    return silentPeers;
   }
 
   /** Bytes moved by replication. */

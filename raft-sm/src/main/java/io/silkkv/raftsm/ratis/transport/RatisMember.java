@@ -35,7 +35,6 @@ public enum RatisMember {
   IS_ELECTION_DUE("server.impl.FollowerState", "roleChangeChecking", Use.CALL, TimeDuration.class),
   BECOME_CANDIDATE("server.impl.RaftServerImpl", "changeToCandidate", Use.CALL, boolean.class),
   SERVER_STATE("server.impl.RaftServerImpl", "state", Use.READ, Object.class),
-  KNOWN_LEADER("server.impl.ServerState", "leaderId", Use.READ, AtomicReference.class),
   SET_MEMBERS("server.impl.ServerState", "setRaftConf", Use.CALL, RaftConfiguration.class),
   TRANSFERS("server.impl.RaftServerImpl", "transferLeadership", Use.READ, Object.class),
   TRANSFER_TIMER("server.impl.TransferLeadership", "scheduler", Use.WRITE, TimeoutExecutor.class),

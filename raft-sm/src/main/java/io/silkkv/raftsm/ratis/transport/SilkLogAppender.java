@@ -2,6 +2,7 @@ package io.silkkv.raftsm.ratis.transport;
 
 import io.silkkv.raftsm.consensus.FollowerAcks;
 import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class SilkLogAppender extends GrpcLogAppender {
   private final FollowerAcks acks;
   private final ReadGate gate;
   private final TransferFinish transfer;
-  private final SilentPeers silentPeers;
+  private final Pulse pulse;
   private final LongSupplier nanoTime;
   private final AwaitForSignal signal = new LatchedSignal(this);
   private final CommitIndexBatcher commits = new CommitIndexBatcher();
@@ -85,7 +86,7 @@ final class SilkLogAppender extends GrpcLogAppender {
     super(server, state, follower);
     this.acks = acks;
     this.gate = transport.gate(server.getMemberId().getGroupId());
-    this.silentPeers = transport.silentPeers();
+    this.pulse = transport.pulse();
     this.meter = transport.meter();
     this.nanoTime = transport.nanoTime();
     this.transfer = transport.transfer(server.getMemberId().getGroupId());
@@ -107,7 +108,7 @@ final class SilkLogAppender extends GrpcLogAppender {
         new AckReportingLeaderState(
             state,
             reply -> {
-              transport.silentPeers().answered(follower.getId());
+              transport.pulse().heard(follower.getId().toString(), false);
               if (acceptsLeader(reply)) {
                 transport
                     .lagReports()
@@ -239,13 +240,16 @@ final class SilkLogAppender extends GrpcLogAppender {
             : super.newAppendEntriesRequest(callId, heartbeat || full);
     nothingToSend = request == null;
     if (request != null) {
-      request = appliedOnly(request, createdAt);
+      boolean promise = gate.wantsLease();
+      request = appliedOnly(promise ? request : VoteGuard.withoutPromise(request), createdAt);
       probed =
           request.getEntriesCount() == 0 && request.hasPreviousLog()
               ? request.getPreviousLog().getIndex()
               : RaftLog.INVALID_LOG_INDEX;
-      gate.onSending(acks, callId, createdAt);
-      silentPeers.asked(getFollowerId(), createdAt);
+      gate.onSending(acks, callId, createdAt, promise);
+      if (request.getEntriesCount() > 0) {
+        pulse.worked();
+      }
       meter.appendSent(request.getSerializedSize());
     }
     return request;

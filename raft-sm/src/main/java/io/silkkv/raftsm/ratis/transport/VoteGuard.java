@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,7 +23,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -35,11 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a voter's promise to the leader whose request it accepted: no vote for anybody else until
- * the shortest election timeout has passed. The library keeps it in the pre-vote only; a candidate
- * that passed the pre-vote and was then held up could still be elected under a live lease. A voter
- * that restarts forgets whom it acknowledged, so it does not vote before a full timeout has passed
- * since its start.
+ * Keeps the promises of a {@link LeaderMonitor}. The library refuses only pre-votes while it hears
+ * a leader, so a candidate that skips the pre-vote, or is held up after it, could be elected under
+ * a live lease.
  *
  * <p>A leader's own vote is not guarded, and ends its lease. A candidate that has this vote, or the
  * leader's {@link LeaseNotice}, frees the other voters of their promise ({@link #withLeaseEnded}).
@@ -63,7 +61,6 @@ final class VoteGuard implements ServerInterceptor {
   private final VoteStore votes;
   private final Executor syncs;
   private final LongSupplier nanoTime;
-  private final long startedAt;
 
   /**
    * @param self this node's peer id
@@ -84,7 +81,6 @@ final class VoteGuard implements ServerInterceptor {
     this.syncs = syncs;
     this.promise = promise;
     this.nanoTime = nanoTime;
-    this.startedAt = nanoTime.getAsLong();
   }
 
   /**
@@ -102,7 +98,7 @@ final class VoteGuard implements ServerInterceptor {
    * @param invited whether this node has told the candidate to campaign, and so will vote for it.
    *     If so, it also ends its lease and says so
    * @param ordered hears that a leader tells this node to campaign
-   * @param heard is told the sender of each request
+   * @param heard is told the sender of each request, and whether that leads
    */
   record Groups(
       Predicate<RaftGroupId> absent,
@@ -113,7 +109,7 @@ final class VoteGuard implements ServerInterceptor {
       Function<RaftGroupId, LeaderMonitor> leaderMonitor,
       BiPredicate<RaftGroupId, RequestVoteRequestProto> invited,
       Consumer<RaftGroupId> ordered,
-      Consumer<RaftPeerId> heard) {}
+      BiConsumer<String, Boolean> heard) {}
 
   /**
    * A request that says: the leader of the term before has ended its lease for good. Ratis gives
@@ -125,11 +121,23 @@ final class VoteGuard implements ServerInterceptor {
         .build();
   }
 
+  /**
+   * A request that says: this leader wants no lease. The flag says no, so that a leader of a
+   * release without it gets the promises on which it counts.
+   */
+  static AppendEntriesRequestProto withoutPromise(AppendEntriesRequestProto request) {
+    return request.toBuilder()
+        .setServerRequest(request.getServerRequest().toBuilder().setToLeader(true))
+        .build();
+  }
+
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     String service = call.getMethodDescriptor().getServiceName();
-    if (TakeoverCheckCalls.SERVICE.equals(service) || LeaderCheckService.SERVICE.equals(service)) {
+    if (TakeoverCheckCalls.SERVICE.equals(service)
+        || LeaderCheckService.SERVICE.equals(service)
+        || PulseService.SERVICE.equals(service)) {
       return next.startCall(call, headers);
     }
     if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
@@ -147,7 +155,7 @@ final class VoteGuard implements ServerInterceptor {
     /** What is asked for; written before the service sees it. */
     private volatile @Nullable RequestVoteRequestProto election;
 
-    /** The leader's last request before the election was checked. */
+    /** The promise before the election was checked. */
     private volatile LeaderMonitor.@Nullable Heard heardBefore;
 
     /** Answers come one after the other. */
@@ -170,15 +178,10 @@ final class VoteGuard implements ServerInterceptor {
           && message instanceof RequestVoteReplyProto reply
           && reply.getServerReply().getSuccess()) {
         LeaderMonitor leaderMonitor = groups.leaderMonitor().apply(group(asked.getServerRequest()));
-        if (asked.getPreVote()) {
-          leaderMonitor.supported();
-        } else {
-          leaderMonitor.expectSuccessor(asked.getCandidateTerm());
-        }
         try {
           // The leader may have renewed its lease between the check and Ratis' change of term.
           String refusal =
-              Objects.equals(leaderMonitor.last(), heardBefore) ? null : refusal(asked);
+              Objects.equals(leaderMonitor.promise(), heardBefore) ? null : refusal(asked);
           if (refusal != null) {
             throw new IOException(refusal);
           }
@@ -209,9 +212,6 @@ final class VoteGuard implements ServerInterceptor {
     private final Answers<Q, R> answers;
     private boolean closed;
 
-    /** The last request with entries, or heartbeat, that has passed. */
-    private @Nullable RaftRpcRequestProto appended;
-
     Guarded(ServerCall.Listener<Q> next, Answers<Q, R> answers) {
       super(next);
       this.answers = answers;
@@ -224,7 +224,8 @@ final class VoteGuard implements ServerInterceptor {
       }
       if (message instanceof RequestVoteRequestProto vote
           && !groups.absent().test(group(vote.getServerRequest()))) {
-        answers.heardBefore = groups.leaderMonitor().apply(group(vote.getServerRequest())).last();
+        answers.heardBefore =
+            groups.leaderMonitor().apply(group(vote.getServerRequest())).promise();
       }
       String reason = reason(message);
       if (reason != null) {
@@ -232,10 +233,14 @@ final class VoteGuard implements ServerInterceptor {
       } else if (message instanceof RequestVoteRequestProto notice && LeaseNotice.is(notice)) {
         accept(notice);
       } else {
-        if (message instanceof AppendEntriesRequestProto append) {
-          appended = append.getServerRequest();
-        } else if (message instanceof RequestVoteRequestProto vote) {
+        if (message instanceof RequestVoteRequestProto vote) {
           answers.election = vote;
+          if (!vote.getPreVote()) {
+            groups
+                .leaderMonitor()
+                .apply(group(vote.getServerRequest()))
+                .askedBy(sender(vote.getServerRequest()), vote.getCandidateTerm());
+          }
           if (groups.invited().test(group(vote.getServerRequest()), vote)) {
             syncs.execute(() -> recordAhead(vote));
           }
@@ -263,23 +268,7 @@ final class VoteGuard implements ServerInterceptor {
     @Override
     public void onHalfClose() {
       if (!closed) {
-        hungUp();
         super.onHalfClose();
-      }
-    }
-
-    @Override
-    public void onCancel() {
-      hungUp();
-      super.onCancel();
-    }
-
-    private void hungUp() {
-      if (appended != null) {
-        groups
-            .leaderMonitor()
-            .apply(group(appended))
-            .hungUp(appended.getRequestorId().toStringUtf8());
       }
     }
   }
@@ -306,15 +295,15 @@ final class VoteGuard implements ServerInterceptor {
     if (!addressee.equals(self)) {
       return WrongPeer.REFUSAL + self + ", not " + addressee;
     }
-    groups.heard().accept(RaftPeerId.valueOf(request.getRequestorId()));
+    groups.heard().accept(sender(request), message instanceof AppendEntriesRequestProto);
     if (groups.absent().test(group(request))) {
       return "this node has not started the group";
     }
     // Noted before the library answers, so never later than the leader counts on it.
     if (message instanceof AppendEntriesRequestProto append) {
-      note(request, append.getLeaderTerm());
+      note(request, append.getLeaderTerm(), !request.getToLeader());
     } else if (message instanceof InstallSnapshotRequestProto install) {
-      note(request, install.getLeaderTerm());
+      note(request, install.getLeaderTerm(), false);
     }
     if (groups.stalled().test(group(request))) {
       return "the disk of this node is stalled";
@@ -341,10 +330,11 @@ final class VoteGuard implements ServerInterceptor {
 
   /** Why the vote must not be given now; null when it may be considered. */
   @Nullable String refusal(RequestVoteRequestProto request) {
-    if (nanoTime.getAsLong() - startedAt < promise.toNanos()) {
+    RaftGroupId group = group(request.getServerRequest());
+    LeaderMonitor leaderMonitor = groups.leaderMonitor().apply(group);
+    if (leaderMonitor.hasJustStarted()) {
       return "this voter has just started and waits for leases that it may have granted before";
     }
-    RaftGroupId group = group(request.getServerRequest());
     if (groups.forbidden().test(group)) {
       return "this voter lost a part of its log and waits until it has caught up";
     }
@@ -355,36 +345,32 @@ final class VoteGuard implements ServerInterceptor {
           ? "this voter has just been elected"
           : null;
     }
-    LeaderMonitor leaderMonitor = groups.leaderMonitor().apply(group);
-    LeaderMonitor.Heard last = leaderMonitor.last();
+    LeaderMonitor.Heard last = leaderMonitor.promise();
     // Who was elected after the leader that it heard owes that one nothing: a majority found its
     // lease ended, or it gave it up itself.
     if (last == null
         || groups.ledTerm().applyAsLong(group) > last.term()
         || (request.getServerRequest().getToLeader() && request.getCandidateTerm() > last.term())
-        || last.leader().equals(request.getServerRequest().getRequestorId().toStringUtf8())) {
+        || last.leader().equals(sender(request.getServerRequest()))) {
       return null;
     }
     long ago = nanoTime.getAsLong() - last.at();
-    if (ago >= promise.toNanos()) {
-      return null;
-    }
     String reason =
         "this voter heard from leader "
             + last.leader()
             + " "
             + TimeUnit.NANOSECONDS.toMillis(ago)
             + " ms ago";
-    leaderMonitor.expectSuccessor(request.getCandidateTerm());
     LOG.info("{}: no vote for term {}: {}", group, request.getCandidateTerm(), reason);
     return reason;
   }
 
-  private void note(RaftRpcRequestProto request, long term) {
-    groups
-        .leaderMonitor()
-        .apply(group(request))
-        .heard(request.getRequestorId().toStringUtf8(), term);
+  private void note(RaftRpcRequestProto request, long term, boolean asksForPromise) {
+    groups.leaderMonitor().apply(group(request)).heard(sender(request), term, asksForPromise);
+  }
+
+  private static String sender(RaftRpcRequestProto request) {
+    return request.getRequestorId().toStringUtf8();
   }
 
   private static RaftGroupId group(RaftRpcRequestProto request) {

@@ -92,12 +92,22 @@ class ReadGateTest {
   private final AtomicInteger triggers = new AtomicInteger();
   private final AtomicInteger told = new AtomicInteger();
   private long callId;
+  private boolean wantsLease = true;
 
   private record Message(List<LeaderCheck.Question> questions, CompletableFuture<BitSet> answer) {}
 
   private ReadGate gate(long number) {
-    return new ReadGate(
-        new UUID(0, number), group, leaderCheck, LEASE::toNanos, TIMEOUT, () -> now, () -> wall);
+    ReadGate made =
+        new ReadGate(
+            new UUID(0, number),
+            group,
+            leaderCheck,
+            LEASE::toNanos,
+            TIMEOUT,
+            () -> now,
+            () -> wall);
+    made.leaseWhile(() -> wantsLease);
+    return made;
   }
 
   private CompletableFuture<Outcome> confirm() {
@@ -138,7 +148,7 @@ class ReadGateTest {
 
   private long send(String peer) {
     long id = callId++;
-    gate.onSending(follower(peer), id, now);
+    gate.onSending(follower(peer), id, now, gate.wantsLease());
     return id;
   }
 
@@ -151,6 +161,30 @@ class ReadGateTest {
 
   private void roundTrip(String peer) {
     reply(peer, send(peer), AppendResult.SUCCESS);
+  }
+
+  @Test
+  void onlyRequestsThatAskedForAPromiseCountForTheLease() {
+    wantsLease = false;
+    long unasked = send("b");
+    wantsLease = true;
+    reply("b", unasked, AppendResult.SUCCESS);
+    assertThat(gate.hasMajority()).isTrue();
+    assertThat(gate.leaseHeld()).isFalse();
+
+    roundTrip("b");
+    wantsLease = false;
+    pass(500);
+    roundTrip("b");
+    wantsLease = true;
+    roundTrip("c");
+    wantsLease = false;
+    pass(799);
+    roundTrip("b");
+    assertThat(gate.leaseHeld()).isTrue();
+    pass(1);
+    assertThat(gate.leaseHeld()).isFalse();
+    assertThat(gate.hasMajority()).isTrue();
   }
 
   @Test
@@ -233,7 +267,7 @@ class ReadGateTest {
     FollowerAcks old = follower("b");
     group.term = 6;
     assertThat(gate.leaseHeld()).isFalse();
-    gate.onSending(old, 5_000, now);
+    gate.onSending(old, 5_000, now, gate.wantsLease());
     gate.onAcknowledged(old, 5_000);
     assertThat(gate.leaseHeld()).isFalse();
     roundTrip("b");
@@ -577,7 +611,7 @@ class ReadGateTest {
   }
 
   private void answerAfter(String peer, long millis) {
-    gate.onSending(follower(peer), ++callId, now);
+    gate.onSending(follower(peer), ++callId, now, gate.wantsLease());
     pass(millis);
     gate.onAcknowledged(follower(peer), callId);
   }

@@ -10,15 +10,12 @@ import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.ratis.log.VoteStore;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
@@ -41,8 +38,6 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The guard in a real gRPC server with a service that would vote for anybody. */
 class VoteGuardTest {
@@ -60,36 +55,14 @@ class VoteGuardTest {
   private volatile boolean forbidden;
   private volatile boolean absent;
   private volatile boolean invited;
+  private boolean asksForPromise = true;
   private volatile boolean abdicated;
   private volatile boolean takingOffice;
   private volatile long ledTerm = -1;
-  private volatile List<String> voters = List.of();
-  private volatile boolean stood;
   private volatile Runnable whileVoting = () -> {};
-  private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-  private final LeaderMonitor leaderMonitor =
-      new LeaderMonitor(2, new Member(), PROMISE, clock::get, timer);
+  private final LeaderMonitor leaderMonitor = new LeaderMonitor(PROMISE, clock.get(), clock::get);
   private Server server;
   private ManagedChannel channel;
-
-  private final class Member implements LeaderMonitor.Follower {
-    @Override
-    public String self() {
-      return "n1";
-    }
-
-    @Override
-    public Collection<String> voters() {
-      return voters;
-    }
-
-    @Override
-    public void campaign(BooleanSupplier due) {
-      if (due.getAsBoolean()) {
-        stood = true;
-      }
-    }
-  }
 
   @BeforeEach
   void start() throws Exception {
@@ -106,7 +79,7 @@ class VoteGuardTest {
                 group -> leaderMonitor,
                 (group, vote) -> invited,
                 group -> {},
-                peer -> {}),
+                (peer, leading) -> {}),
             new VoteStore(
                 disk,
                 DATA.resolve("raft"),
@@ -163,7 +136,6 @@ class VoteGuardTest {
     channel.shutdownNow();
     server.shutdownNow();
     server.awaitTermination(5, TimeUnit.SECONDS);
-    timer.shutdownNow();
   }
 
   /** The service answers each request, so it has been heard when this returns. */
@@ -188,11 +160,12 @@ class VoteGuardTest {
                   @Override
                   public void onCompleted() {}
                 });
-    requests.onNext(
+    var append =
         AppendEntriesRequestProto.newBuilder()
             .setLeaderTerm(leaderTerm)
             .setServerRequest(request(leader))
-            .build());
+            .build();
+    requests.onNext(asksForPromise ? append : VoteGuard.withoutPromise(append));
     assertThat(answered.await(3, TimeUnit.MINUTES)).isTrue();
     requests.onCompleted();
   }
@@ -263,21 +236,23 @@ class VoteGuardTest {
     assertThat(vote("c", true).getTerm()).isEqualTo(9);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aVoterCampaignsEarlyAgainstASlowCandidateOnlyAfterAPreVote(boolean preVote)
-      throws Exception {
-    voters = List.of("l", "c", "n1");
-    leaderMonitor.heard("l", 5);
-    clock.addAndGet(PROMISE.toNanos());
-    assertThat(vote("c", preVote).getServerReply().getSuccess()).isTrue();
-    clock.addAndGet(PROMISE.toNanos() / 2);
+  @Test
+  void aLeaderThatWantsNoLeaseBindsNobodyButCannotTakeBackAPromise() throws Exception {
+    asksForPromise = false;
+    append("l");
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
+    assertThat(leaderMonitor.candidates(9)).containsExactly("c");
 
-    leaderMonitor.hungUp("l");
-    // The first attempt is overdue, and so runs before this task.
-    timer.submit(() -> {}).get();
+    asksForPromise = true;
+    append("l");
+    asksForPromise = false;
+    clock.addAndGet(PROMISE.toNanos() - 1);
+    append("l");
+    term = 10;
+    assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("heard from leader l 999 ms");
 
-    assertThat(stood).isEqualTo(preVote);
+    append("later", 6);
+    assertThat(vote("c", false).getTerm()).isEqualTo(10);
   }
 
   @Test
@@ -302,7 +277,7 @@ class VoteGuardTest {
 
   @Test
   void aVoteIsWithheldIfTheLeaderWasHeardAfterItsCheck() {
-    whileVoting = () -> leaderMonitor.heard("l", 5);
+    whileVoting = () -> leaderMonitor.heard("l", 5, true);
 
     assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("heard from leader l 0 ms ago");
   }

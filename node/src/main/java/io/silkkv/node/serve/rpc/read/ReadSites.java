@@ -2,10 +2,9 @@ package io.silkkv.node.serve.rpc.read;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.node.cluster.load.ShardLoads;
+import io.silkkv.node.cluster.map.LeaseReads;
 import io.silkkv.node.cluster.map.ReplicaDirectory;
 import io.silkkv.node.platform.EventLoops;
-import io.silkkv.node.platform.config.ClusterSettings;
-import io.silkkv.node.platform.config.Setting;
 import io.silkkv.node.platform.latency.Stage;
 import io.silkkv.node.serve.rpc.call.CallErrors;
 import io.silkkv.node.serve.rpc.call.PendingCall;
@@ -17,7 +16,6 @@ import io.silkkv.raftsm.propose.ProposalException;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Shard;
-import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ReadIndexResponse;
 import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.RequestHeader;
@@ -55,14 +53,10 @@ public final class ReadSites {
   private final ShardLoads loads;
   private final ReadLocks locks;
   private final EventLoops threads;
+  private final LeaseReads leaseReads;
 
   private final LongAdder anyReplica = new LongAdder();
   private final LongAdder stale = new LongAdder();
-
-  /** Of the map that was seen last: parsing the setting for each read would cost too much. */
-  private volatile @Nullable Choice choice;
-
-  private record Choice(long mapVersion, boolean leaseReads) {}
 
   public ReadSites(
       ReplicaDirectory replicas,
@@ -79,6 +73,7 @@ public final class ReadSites {
     this.loads = loads;
     this.threads = threads;
     this.locks = locks;
+    this.leaseReads = new LeaseReads(locator::map);
   }
 
   /**
@@ -99,14 +94,7 @@ public final class ReadSites {
   }
 
   private boolean needsNoBarrier(Replica replica) {
-    ShardMap map = locator.map();
-    Choice known = choice;
-    if (known == null || known.mapVersion() != map.version()) {
-      ClusterSettings settings = new ClusterSettings(map.policy().settings());
-      known = new Choice(map.version(), settings.get(Setting.CLUSTER_LEASE_READS));
-      choice = known;
-    }
-    return known.leaseReads() ? replica.holdsLease() : replica.canReadNow();
+    return leaseReads.getAsBoolean() ? replica.holdsLease() : replica.canReadNow();
   }
 
   /**

@@ -1,0 +1,60 @@
+package io.silkkv.raftsm.pulse;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How long a silence may last before it is taken for a failure: a multiple of the longest delay
+ * that has lately ended by itself, between a floor and a ceiling. Times are nanoseconds. Not
+ * thread-safe.
+ */
+final class SilenceLimit {
+  private static final int FACTOR = 3;
+
+  /** A delay is remembered for one to two such periods. */
+  private static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
+   * Both follow the election timeout, so who raises that tolerates longer pauses here too. A
+   * shorter one lowers neither: it says nothing about networks or disks.
+   */
+  record Bounds(long floor, long ceiling) {
+    static Bounds of(Duration electionTimeout) {
+      long ceiling = Math.max(TimeUnit.SECONDS.toNanos(1), electionTimeout.toNanos());
+      return new Bounds(ceiling / 5, ceiling);
+    }
+  }
+
+  private final Bounds bounds;
+  private long periodBegan;
+  private long longest;
+  private long longestBefore;
+
+  SilenceLimit(Bounds bounds, long now) {
+    this.bounds = bounds;
+    restart(now);
+  }
+
+  /** Begins at the ceiling: nothing is measured yet, and a young process pauses often. */
+  void restart(long now) {
+    periodBegan = now;
+    longest = 0;
+    longestBefore = bounds.ceiling();
+  }
+
+  /** A longer delay than the ceiling was an outage, and must not slow the answer to the next. */
+  void add(long delay) {
+    if (delay <= bounds.ceiling()) {
+      longest = Math.max(longest, delay);
+    }
+  }
+
+  long at(long now) {
+    if (now - periodBegan >= MEMORY_NANOS) {
+      periodBegan = now;
+      longestBefore = longest;
+      longest = 0;
+    }
+    return Math.clamp(FACTOR * Math.max(longest, longestBefore), bounds.floor(), bounds.ceiling());
+  }
+}

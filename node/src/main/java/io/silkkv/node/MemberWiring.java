@@ -59,7 +59,9 @@ final class MemberWiring {
 
     Journal journal = new Journal(base.events::add, base.loop.platform().wallClock());
     int groups = base.config.get(Setting.CLUSTER_GROUPS);
-    placer = new Placer(base.client::statistics, journal, LEADERS_CALM, groups, nanoTime);
+    placer =
+        new Placer(
+            base.client::statistics, journal, base.view::heardAt, LEADERS_CALM, groups, nanoTime);
     migration = new Migration(maps, data.mapWriter(), faults);
     successors = new LeaderTransfer(maps, base.peers::recent, base.loop);
     base.listener.choose(successors);
@@ -74,17 +76,30 @@ final class MemberWiring {
         self, replicas, maps, placer, sampler, data.mapWriter(), base.client);
   }
 
-  /** Starts the reconcilers, and wakes them whenever something has changed. */
-  void start() {
+  /**
+   * Starts the reconcilers, and wakes them whenever something has changed.
+   *
+   * @param changed is told then too; must not wait
+   */
+  void start(Runnable changed) {
     MemberTasks tasks = base.closers.add("reconcilers", new MemberTasks(parts(), base.loop));
     members = tasks;
-    maps.onUpdate(map -> tasks.wake());
+    maps.onUpdate(map -> {
+      base.loop.rest().end();
+      tasks.wake();
+      changed.run();
+    });
     base.listener.onChange(() -> {
       data.wakeCalls();
       tasks.wake();
+      changed.run();
     });
     base.listener.onShardSetChange(tasks::shardSetChanged);
-    base.disks.whenChanged(tasks::wakeSpace);
+    base.disks.whenChanged(() -> {
+      tasks.wakeSpace();
+      changed.run();
+    });
+    base.view.onChange(tasks::wakeSpace);
     // For what has changed since their first steps.
     tasks.wake();
   }
@@ -106,7 +121,14 @@ final class MemberWiring {
         new GroupChanger(base.peerId, maps, replicas, base.peers, successors, data::readMap),
         soon -> new ShardSetChanger(maps, replicas, hasSpace, data::refreshMap, soon),
         migration,
-        new Coordinator(maps, writer, base.peers, placer, base.loop.serialExecutor(), nanoTime),
+        new Coordinator(
+            maps,
+            writer,
+            base.peers,
+            base.view::statuses,
+            placer,
+            base.loop.serialExecutor(),
+            nanoTime),
         () -> base.resources.staggerFlushes(FlushStagger.share(maps.map(), base.peerId)),
         serving.space);
   }

@@ -5,7 +5,10 @@ import io.silkkv.node.boot.NodeVolumes;
 import io.silkkv.node.cluster.leader.LeaderEviction;
 import io.silkkv.node.cluster.map.ReplicaDirectory;
 import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.node.cluster.member.OperationProgress;
+import io.silkkv.node.net.admission.Foreground;
 import io.silkkv.node.observe.admin.AdminService;
+import io.silkkv.node.observe.admin.OwnReport;
 import io.silkkv.node.observe.admin.StatusInputs;
 import io.silkkv.node.observe.admin.StatusReport;
 import io.silkkv.node.observe.console.ClusterConsole;
@@ -29,7 +32,9 @@ import io.silkkv.node.platform.control.ControlLoop;
 import io.silkkv.node.platform.log.EventLog;
 import io.silkkv.node.serve.ready.NodeState;
 import io.silkkv.node.serve.rpc.DataPlane;
+import io.silkkv.v1.NodeStatus;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -58,6 +63,7 @@ final class MonitoringWiring {
 
   final NodeSampler sampler;
   final VitalsService vitals;
+  final OwnReport report;
 
   MonitoringWiring(ReplicaWiring base, ServingWiring serving, MemberWiring members) {
     this.base = base;
@@ -78,6 +84,8 @@ final class MonitoringWiring {
     status =
         new StatusReport(
             inputs(), replicas, maps, state, serving.contact::leaderless, data, loop.nanoTime());
+    report = new OwnReport(status, health::report, base.view, sampler.thread());
+    base.view.follow(base.server.pulse(), data.mapWriter()::here, sampler.thread());
     recorder = recorder();
     vitals = new VitalsService(status);
     intervals =
@@ -134,7 +142,39 @@ final class MonitoringWiring {
   /** Begins to take samples, to record them, and to compare the node with its neighbours. */
   void start() {
     watchHealth();
-    sampler.start(health::isComparing, List.of(health::read, intervals::read));
+    sampler.start(
+        health::isBusy,
+        loop.rest()::isResting,
+        List.of(
+            _ -> base.view.round(),
+            _ -> serving.contact.tick(),
+            health::read,
+            report::read,
+            intervals::read,
+            _ -> loop.rest().review(isCalm())));
+  }
+
+  /** Whether neither this node nor one that it watches has work or trouble. */
+  private boolean isCalm() {
+    Collection<NodeStatus> statuses = base.view.statuses().values();
+    return !health.isBusy()
+        && statuses.size() > base.view.watched().size()
+        && statuses.stream().allMatch(MonitoringWiring::isCalm)
+        && !OperationProgress.isAwaited(maps.map())
+        && data.callsInFlight() == 0
+        && data.views().open() == 0
+        && replicas.withIntents().isEmpty();
+  }
+
+  private static boolean isCalm(NodeStatus node) {
+    return node.getReady()
+        && !Foreground.isActiveAt(node)
+        && !node.getDisk().getFull()
+        && node.getGroupsList().stream()
+            .allMatch(group ->
+                group.getWhole()
+                    && !group.getLeaderNodeId().isEmpty()
+                    && !group.getRole().equals("CLOSED"));
   }
 
   private void watchHealth() {
@@ -156,9 +196,7 @@ final class MonitoringWiring {
             replicas::replicas,
             config.capacity().processors());
     LongSupplier calls = data.background().foreground()::calls;
-    health.start(
-        new HealthMonitor.Feed(
-            sampler.thread(), sensors, calls, serving.contact::isLost, steps::wake));
+    health.start(new HealthMonitor.Feed(sampler.thread(), sensors, calls, steps::wake));
   }
 
   /** Records the interval that a stop cuts short. */

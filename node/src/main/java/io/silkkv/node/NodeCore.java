@@ -85,8 +85,8 @@ public final class NodeCore implements AutoCloseable {
   /** Begins to follow the shard map. Other nodes must be able to reach this one by now. */
   public void start() {
     serving.data.start();
-    members.start();
-    serving.startPolls();
+    members.start(monitoring.report::changed);
+    serving.start(monitoring.report::changed);
     monitoring.start();
     serving.access.start();
     serving.backups.start();

@@ -19,6 +19,7 @@ import io.silkkv.node.cluster.member.ServerStorage;
 import io.silkkv.node.cluster.peer.NodeChannels;
 import io.silkkv.node.cluster.peer.PeerClient;
 import io.silkkv.node.cluster.peer.PeerStatusCache;
+import io.silkkv.node.cluster.view.ClusterView;
 import io.silkkv.node.observe.diagnosis.RecordedEvents;
 import io.silkkv.node.platform.Machine;
 import io.silkkv.node.platform.config.ClusterSettings;
@@ -62,6 +63,7 @@ final class ReplicaWiring {
   final ShardMapHolder maps;
   final NodeChannels channels;
   final PeerClient client;
+  final ClusterView view;
   final OwnIncarnation incarnation;
   final PeerStatusCache peers;
   final ReplicaKeeper keeper;
@@ -85,7 +87,7 @@ final class ReplicaWiring {
     checkSettings(faults);
     steps.loaded(volumes, maps);
 
-    loop = closers.add("control loop", new ControlLoop(platform));
+    loop = closers.add("control loop", ControlLoop.staggered(platform));
     events = new EventLog(platform.wallClock());
     noteFirstStart();
     resources = volumes.startEngines();
@@ -93,8 +95,9 @@ final class ReplicaWiring {
         closers.add(
             "channels", new NodeChannels(maps, machine.eventLoops(), machine::connect, nanoTime));
     client = new PeerClient(channels);
+    view = new ClusterView(nodeId, maps, client, nanoTime);
     incarnation = new OwnIncarnation(volumes.data(), maps, client, loop);
-    PeerIncarnations others = Fence.start(config, volumes.data(), maps, client, faults, loop);
+    PeerIncarnations others = Fence.start(config, volumes.data(), maps, client, view, faults, loop);
 
     // The scheduler can do nothing for logs on another volume.
     boolean oneVolume = volumes.logs().sharesDataVolume();
@@ -158,6 +161,8 @@ final class ReplicaWiring {
                 disks::usableBytes,
                 disks.logs()::usableBytes));
     started.findShardsIn(maps::map);
+    started.follow(loop.rest());
+    listener.onWork(loop.rest()::end);
     started.closeEntriesOn(channels.threads()::own);
     started.leaseWhile(new LeaseReads(maps::map));
     started.receiveOnlyIf(disks.logs()::takesEntries);

@@ -4,7 +4,6 @@ import io.silkkv.node.boot.NodeOptions;
 import io.silkkv.node.cluster.map.MapBootstrap;
 import io.silkkv.node.cluster.map.ReplicaDirectory;
 import io.silkkv.node.cluster.map.ShardMapHolder;
-import io.silkkv.node.cluster.peer.ForegroundPolls;
 import io.silkkv.node.cluster.peer.PeerStatusCache;
 import io.silkkv.node.cluster.peer.ReplicaDiskSpace;
 import io.silkkv.node.net.admission.Foreground;
@@ -30,10 +29,14 @@ import io.silkkv.node.serve.watch.WatchService;
 import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Policy;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.ShardMap;
 import io.silkkv.router.TrafficClass;
+import io.silkkv.v1.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
@@ -80,8 +83,7 @@ final class ServingWiring {
         new ReplicaDiskSpace(
             nodeId,
             disks::statistics,
-            peers::recent,
-            maps,
+            base.view::statuses,
             replicas,
             loop.serialExecutor(),
             nanoTime);
@@ -101,17 +103,15 @@ final class ServingWiring {
         peerId,
         maps,
         replicas,
-        (node, request) -> base.client.shardMap(node, request, LeaderContact.ANSWER_SECONDS),
-        Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MAX_MILLIS)),
-        loop);
+        base.view,
+        Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MAX_MILLIS)));
   }
 
   private HealthMonitor healthMonitor() {
     return new HealthMonitor(
         nodeId,
         config.get(Setting.NODE_SLOW_MILLIS),
-        maps,
-        base.client,
+        base.view,
         (kind, details) -> base.events.add(kind, 0, details),
         loop.nanoTime());
   }
@@ -162,12 +162,27 @@ final class ServingWiring {
     return made;
   }
 
-  /** Begins to check readiness, and to ask the other nodes for their foreground load. */
-  void startPolls() {
-    readiness.start(loop, grpcHealth::poll);
-    var polls =
-        new ForegroundPolls(nodeId, maps, base.peers::recent, data.background().foreground());
-    loop.every("foreground", ForegroundPolls.PERIOD, polls::tick);
+  /**
+   * Begins to check readiness, and to follow the other nodes' leaderships and loads.
+   *
+   * @param whenReadinessChanges must not wait
+   */
+  void start(Runnable whenReadinessChanges) {
+    readiness.start(loop, grpcHealth::poll, whenReadinessChanges);
+    base.view.onChange(contact::look);
+    base.view.onChange(() -> data.background().foreground().heard(hasBusyNeighbour()));
+  }
+
+  /** Whether a node that shares a group of data with this one has a foreground load. */
+  private boolean hasBusyNeighbour() {
+    Map<String, NodeStatus> statuses = base.view.statuses();
+    return maps.map().groups().stream()
+        .filter(
+            group -> group.number() != ShardMap.META_SHARD_ID && group.replicaOn(nodeId) != null)
+        .flatMap(group -> group.replicas().stream().map(ReplicaRef::nodeId))
+        .filter(other -> !other.equals(nodeId))
+        .map(statuses::get)
+        .anyMatch(status -> status != null && Foreground.isActiveAt(status));
   }
 
   IngestService ingestService() {

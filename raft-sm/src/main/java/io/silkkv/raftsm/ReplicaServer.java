@@ -27,6 +27,7 @@ import io.silkkv.raftsm.repair.FetchedCopies;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.runtime.FairShare;
 import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.raftsm.shard.EngineMerger;
 import io.silkkv.raftsm.shard.EngineOpener;
 import io.silkkv.raftsm.shard.LsmOpener;
@@ -247,6 +248,7 @@ public final class ReplicaServer implements AutoCloseable {
         "sharing fsyncs",
         () ->
             ticks.shareSyncs(entrySpacing, logSyncs.getAsLong(), platform.nanoTime().getAsLong()));
+    ticks.exchangeWallClocks(walls, platform.wallClock());
     started.everyTick("reading wall clocks", () -> ticks.followWallClocks(walls));
     Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), expiredKeys, platform);
     started.everyTick(
@@ -500,6 +502,11 @@ public final class ReplicaServer implements AutoCloseable {
    */
   public void leaseWhile(BooleanSupplier wanted) {
     leasesWanted = wanted;
+  }
+
+  /** From now on its periodic work is rare while the node rests. Call it once. */
+  public void follow(Rest rest) {
+    consensus().follow(rest);
   }
 
   public Pulse pulse() {

@@ -5,7 +5,9 @@ import io.silkkv.raftsm.expiry.WallClocks;
 import io.silkkv.raftsm.group.StagedSweeper;
 import io.silkkv.raftsm.host.LogLimits;
 import io.silkkv.raftsm.propose.EntrySpacing;
+import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.runtime.FairShare;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +37,19 @@ record ReplicaTicks(Consensus consensus, OpenReplicas open) {
       open.groups().forEach(group -> indexes.put(group.number(), group.lastLogIndex()));
     }
     spacing.update(perSecond, indexes, now);
+  }
+
+  /** Lets the pulse carry the wall clocks from now on. */
+  void exchangeWallClocks(WallClocks walls, InstantSource own) {
+    Pulse pulse = consensus.pulse();
+    pulse.tellTime(own::millis);
+    pulse.listen(
+        new Pulse.Listener() {
+          @Override
+          public void clockRead(String peerId, long wallMillis, long askedAtNanos) {
+            walls.clockRead(peerId, wallMillis, askedAtNanos);
+          }
+        });
   }
 
   /** Also without TTLs: the first may be followed by a power cut at once. */

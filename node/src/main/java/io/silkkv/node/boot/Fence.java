@@ -3,6 +3,7 @@ package io.silkkv.node.boot;
 import io.silkkv.node.cluster.incarnation.PeerIncarnations;
 import io.silkkv.node.cluster.map.ShardMapHolder;
 import io.silkkv.node.cluster.peer.PeerClient;
+import io.silkkv.node.cluster.view.ClusterView;
 import io.silkkv.node.platform.config.NodeConfig;
 import io.silkkv.node.platform.control.ControlLoop;
 import io.silkkv.node.platform.fault.FaultHandler;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * seconds. It needs no quorum. So it stops old members of a recovered cluster, which could form a
  * quorum of their own, and finds a meta leader that moved while this node was down. It also stops a
  * node whose cluster was founded again by a majority. One comparison at a time.
+ *
+ * <p>While the {@link ClusterView} shows that all nodes which it watches agree, it asks only one of
+ * the others, in turn.
  */
 public final class Fence {
   private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
@@ -43,6 +47,9 @@ public final class Fence {
 
   /** Written once, by the comparison that ends the node. */
   private volatile boolean fenced;
+
+  /** Confined to the control loop's thread. */
+  private int turn;
 
   private Fence(DataDirectory directory, ShardMapHolder maps, PeerClient peers) {
     this.directory = directory;
@@ -73,6 +80,7 @@ public final class Fence {
       DataDirectory directory,
       ShardMapHolder maps,
       PeerClient peers,
+      ClusterView view,
       FaultHandler faults,
       ControlLoop loop)
       throws IOException {
@@ -82,13 +90,38 @@ public final class Fence {
     Executor serialExecutor = loop.serialExecutor();
     Runnable look =
         () -> {
-          var _ =
-              fence
-                  .ask(maps.confirmed() ? maps.map() : null)
-                  .thenAcceptAsync(theirs -> fence.compare(theirs, faults), serialExecutor);
+          List<NodeInfo> nodes = fence.inDoubt(view);
+          if (!nodes.isEmpty()) {
+            var _ =
+                fence
+                    .ask(nodes, maps.confirmed() ? maps.map() : null)
+                    .thenAcceptAsync(theirs -> fence.compare(theirs, faults), serialExecutor);
+          }
         };
     loop.every("fence", Duration.ofSeconds(SECONDS), look);
     return fence.incarnations;
+  }
+
+  private List<NodeInfo> inDoubt(ClusterView view) {
+    ShardMap map = maps.map();
+    List<NodeInfo> unknown =
+        others().stream()
+            .filter(node -> !incarnations.accepts(node.peerId()) || !view.agrees(node, map))
+            .toList();
+    boolean allAgree =
+        !view.watched().isEmpty()
+            && unknown.stream().map(NodeInfo::nodeId).noneMatch(view.watched()::contains);
+    return allAgree && !unknown.isEmpty()
+        ? List.of(unknown.get(Math.floorMod(turn++, unknown.size())))
+        : unknown;
+  }
+
+  /** None until this node has its incarnation id. */
+  private List<NodeInfo> others() {
+    List<NodeInfo> nodes = maps.incarnationId() == null ? List.of() : maps.map().nodes();
+    return nodes.stream()
+        .filter(node -> !node.nodeId().equals(directory.identity().nodeId()))
+        .toList();
   }
 
   private void compare(List<Answer> theirs, FaultHandler faults) {
@@ -113,7 +146,7 @@ public final class Fence {
       checkLeft(own.from());
     }
     maps.move(moves);
-    List<Answer> theirs = ask(null).join();
+    List<Answer> theirs = ask(others(), null).join();
     checkIncarnation(theirs);
     incarnations.awaitsOldNodes().ifPresent(Fence::refuse);
     ShardMap newer = newest(theirs).orElse(null);
@@ -205,17 +238,10 @@ public final class Fence {
   }
 
   /**
-   * Asks all other nodes, once this one has its incarnation id.
-   *
    * @param known maps that have no news beyond it may be left out; null to get all
    */
-  private CompletableFuture<List<Answer>> ask(@Nullable ShardMap known) {
-    List<NodeInfo> nodes = maps.incarnationId() == null ? List.of() : maps.map().nodes();
-    var answers =
-        nodes.stream()
-            .filter(node -> !node.nodeId().equals(directory.identity().nodeId()))
-            .map(node -> ask(node, known))
-            .toList();
+  private CompletableFuture<List<Answer>> ask(List<NodeInfo> nodes, @Nullable ShardMap known) {
+    var answers = nodes.stream().map(node -> ask(node, known)).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
   }

@@ -30,6 +30,7 @@ public final class NodeListener implements ReplicaListener {
   private final SyncTimes syncTimes = new SyncTimes();
   private volatile LongPredicate expected = group -> false;
   private volatile LongPredicate isShard = id -> true;
+  private volatile Runnable whenWorking = () -> {};
   private volatile Runnable whenChanged = () -> {};
   private volatile Runnable whenShardSetChanged = () -> {};
   private volatile Runnable whenAbdicated = () -> {};
@@ -54,6 +55,11 @@ public final class NodeListener implements ReplicaListener {
   /** From now on this tells whether the cluster has a shard of some number. */
   public void knowShards(LongPredicate exists) {
     isShard = exists;
+  }
+
+  /** From now on this is told of each write of a log and of each event; must return fast. */
+  public void onWork(Runnable listener) {
+    whenWorking = listener;
   }
 
   /** From now on this is told of splits, new shard sets and new leaders; must return fast. */
@@ -103,6 +109,7 @@ public final class NodeListener implements ReplicaListener {
 
   @Override
   public void logWritten(long bytes, boolean extended) {
+    whenWorking.run();
     logWrites.add(bytes);
     logFsyncs.increment();
     logExtensions.add(extended ? 1 : 0);
@@ -147,6 +154,7 @@ public final class NodeListener implements ReplicaListener {
 
   @Override
   public void event(ReplicaEvent event) {
+    whenWorking.run();
     if (event.kind() == ReplicaEvent.Kind.ROSTER_CHANGED) {
       whenShardSetChanged.run();
     }

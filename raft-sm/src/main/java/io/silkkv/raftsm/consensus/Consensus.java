@@ -5,6 +5,7 @@ import io.silkkv.raftsm.member.GroupSpec;
 import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.pulse.Pulse;
+import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
 import java.util.List;
@@ -64,6 +65,9 @@ public interface Consensus extends AutoCloseable {
 
   /** Runs a short task every 100 ms, on the thread that ticks the groups. */
   void everyTick(String name, Runnable task);
+
+  /** From now on ticks are {@link Rest#TICK} apart while the node rests. Call it once. */
+  void follow(Rest rest);
 
   /** Ends the ticks. From now on the end of a group is no surprise. */
   void beginClose();

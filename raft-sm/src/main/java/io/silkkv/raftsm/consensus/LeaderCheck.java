@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.consensus;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.router.ShardMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -66,6 +67,12 @@ public final class LeaderCheck {
   public LeaderCheck(Transport transport, ScheduledExecutorService timer) {
     this.transport = transport;
     this.timer = timer;
+  }
+
+  /** Whether clients wait for these questions. Nodes read the meta group even when idle. */
+  public static boolean areOfClients(List<Question> questions) {
+    return questions.size() > 1
+        || questions.getFirst().group().getLeastSignificantBits() != ShardMap.META_SHARD_ID;
   }
 
   void afterHedgeDelay(Runnable task) {

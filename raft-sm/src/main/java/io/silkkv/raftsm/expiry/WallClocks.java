@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The wall clocks of this node and of the peers that it asks, at most one entry for each node of
- * the cluster. Thread-safe; nothing here waits.
+ * the cluster. The pulse brings them; a peer is asked only while it does not. Thread-safe; nothing
+ * here waits.
  */
 public final class WallClocks {
   private static final long RENEW_MILLIS = 1_000;
@@ -74,6 +75,14 @@ public final class WallClocks {
     }
   }
 
+  /** A peer's clock has shown a time since a moment of the nano clock. For the pulse's thread. */
+  public void clockRead(String peerId, long wallMillis, long askedAtNanos) {
+    Peer peer = peers.get(peerId);
+    if (peer != null) {
+      peer.take(wallMillis, askedAtNanos);
+    }
+  }
+
   private Moment now() {
     return new Moment(platform.nanoTime().getAsLong(), own());
   }
@@ -89,11 +98,27 @@ public final class WallClocks {
     // Written by the thread that ticks, and while a question is in flight by the one that answers.
     private volatile Moment asked = now();
     private volatile boolean asking;
-    private volatile boolean answered;
+
     private volatile @Nullable Reading reading;
+
+    /** When it last took a reading from the pulse; confined to the pulse's thread. */
+    private Moment taken = now();
 
     Peer(String id) {
       this.id = id;
+    }
+
+    /**
+     * The own wall clock was not read for the beat. It is derived from an earlier moment, so that
+     * any suspend since voids the reading.
+     */
+    void take(long wall, long askedAtNanos) {
+      long since = askedAtNanos - taken.nanos;
+      if (since >= 0) {
+        Moment beat = new Moment(askedAtNanos, taken.wall + TimeUnit.NANOSECONDS.toMillis(since));
+        taken = now();
+        reading = new Reading(beat, wall, taken);
+      }
     }
 
     @Nullable Bounds bounds() {
@@ -113,7 +138,8 @@ public final class WallClocks {
         return;
       }
       Moment now = now();
-      if (answered && millisBetween(asked, now) < RENEW_MILLIS && bounds() != null) {
+      Reading last = reading;
+      if (last != null && millisBetween(last.asked, now) < RENEW_MILLIS && bounds() != null) {
         return;
       }
       asked = now;
@@ -134,13 +160,13 @@ public final class WallClocks {
 
     @Override
     public void onError(Throwable failure) {
-      answered = false;
+
       asking = false;
     }
 
     @Override
     public void onCompleted() {
-      answered = true;
+
       asking = false;
     }
   }

@@ -5,6 +5,8 @@ import io.silkkv.raftsm.pulse.PulseLinks.Echo;
 import io.silkkv.raftsm.pulse.PulseLinks.Link;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,6 +54,9 @@ public final class Pulse {
      */
     default void echoed(String peerId, long roundTripNanos, byte @Nullable [] report) {}
 
+    /** A peer's wall clock has shown a time, at some moment since one of this node's clock. */
+    default void clockRead(String peerId, long wallMillis, long askedAtNanos) {}
+
     /** A peer has told other vacancies than before. */
     default void vacanciesChanged() {}
 
@@ -77,7 +82,11 @@ public final class Pulse {
 
   private volatile Set<String> included = Set.of();
   private volatile List<Vacancy> vacancies = List.of();
-  private volatile Echo latest = new Echo(false, 0, null);
+  private volatile LongSupplier wallMillis = () -> 0;
+
+  /** An empty report at first, which replaces that of an earlier process. */
+  private volatile Echo latest = new Echo(false, 0, 1, new byte[0]);
+
   private volatile boolean running;
   private volatile boolean worked;
   private volatile boolean busy;
@@ -85,6 +94,12 @@ public final class Pulse {
 
   // Below: confined to the thread.
   private final SilenceLimit ownDelays;
+
+  /** The last one of each peer. */
+  private final Map<String, byte[]> reports = new HashMap<>();
+
+  /** The peers whose report some listener has not got. */
+  private final Set<String> untold = new HashSet<>();
 
   /** The peers in an order that a simulation can repeat. */
   private List<PeerPulse> ordered = List.of();
@@ -136,8 +151,15 @@ public final class Pulse {
     running = false;
   }
 
+  /** The listener also gets the reports that have come before, with the next echoes. */
   public void listen(Listener listener) {
     listeners.add(listener);
+    thread.execute(() -> untold.addAll(reports.keySet()));
+  }
+
+  /** From now on echoes bring this wall clock. */
+  public void tellTime(LongSupplier millis) {
+    wallMillis = millis;
   }
 
   /** The peers to ask beside the members of this node's groups. Their addresses must be known. */
@@ -150,7 +172,7 @@ public final class Pulse {
     if (report.length > MAX_REPORT_BYTES) {
       throw new IllegalArgumentException("a report of " + report.length + " bytes is too large");
     }
-    latest = new Echo(false, latest.reportVersion() + 1, report);
+    latest = new Echo(false, 0, latest.reportVersion() + 1, report);
   }
 
   public Liveness liveness(String peerId) {
@@ -226,7 +248,8 @@ public final class Pulse {
     }
     Echo known = latest;
     boolean isNew = known.reportVersion() != beat.knownReport();
-    return new Echo(busy, known.reportVersion(), isNew ? known.report() : null);
+    return new Echo(
+        busy, wallMillis.getAsLong(), known.reportVersion(), isNew ? known.report() : null);
   }
 
   /** Whether a peer is suspected, or was within the longest limit. */
@@ -330,6 +353,8 @@ public final class Pulse {
     if (!wanted.equals(peers.keySet())) {
       ordered.stream().filter(peer -> !wanted.contains(peer.id)).forEach(PeerPulse::close);
       peers.keySet().retainAll(wanted);
+      reports.keySet().retainAll(wanted);
+      untold.retainAll(wanted);
       ordered =
           wanted.stream()
               .map(id -> peers.computeIfAbsent(id, _ -> new PeerPulse(id, owner, bounds, now)))
@@ -377,7 +402,15 @@ public final class Pulse {
       long arrivedAt = nanoTime.getAsLong();
       whileInUse(() -> {
         long roundTrip = peer.echoed(echo, arrivedAt);
-        tellAll(listener -> listener.echoed(peer.id, roundTrip, echo.report()));
+        if (echo.report() != null) {
+          reports.put(peer.id, echo.report());
+        }
+        byte[] report = untold.remove(peer.id) ? reports.get(peer.id) : echo.report();
+        tellAll(listener -> listener.echoed(peer.id, roundTrip, report));
+        if (echo.wallMillis() != 0) {
+          tellAll(
+              listener -> listener.clockRead(peer.id, echo.wallMillis(), arrivedAt - roundTrip));
+        }
       });
     }
 

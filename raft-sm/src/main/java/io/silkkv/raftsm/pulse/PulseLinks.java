@@ -18,10 +18,11 @@ public interface PulseLinks {
    * The answer to a beat.
    *
    * @param busy whether the peer has lately served calls as a leader
+   * @param wallMillis the peer's wall clock; 0 if it tells none
    * @param report null unless it is newer than the one that the beat named
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared, and never changed.
-  record Echo(boolean busy, long reportVersion, byte @Nullable [] report) {}
+  record Echo(boolean busy, long wallMillis, long reportVersion, byte @Nullable [] report) {}
 
   /** A stream to one peer. Its beats are answered in order, until it ends. */
   interface Link {

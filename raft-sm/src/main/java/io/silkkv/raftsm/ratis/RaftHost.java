@@ -11,6 +11,7 @@ import io.silkkv.raftsm.ratis.transport.PeerConnections;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import io.silkkv.raftsm.ratis.transport.RatisMember;
 import io.silkkv.raftsm.runtime.PeriodicTask;
+import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.raftsm.transport.ReplicationMeter;
@@ -22,15 +23,18 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -51,6 +55,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +65,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftHost implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
-  private static final long WATCH_MILLIS = 100;
+  private static final Duration TICK = Duration.ofMillis(100);
 
   /** A replica that was removed may hear of it from the Raft library first. */
   private static final int UNEXPECTED_POLLS = 30;
@@ -92,6 +97,9 @@ public final class RaftHost implements AutoCloseable {
 
   /** Groups whose end was reported. */
   private final Set<RaftGroupId> reported = ConcurrentHashMap.newKeySet();
+
+  /** Those until it follows a rest; set while the node starts. */
+  private volatile @Nullable Future<?> ticks;
 
   private RaftHost(
       RaftServer server, LogHeap logHeap, RaftTransport transport, ReplicaListener listener) {
@@ -224,7 +232,16 @@ public final class RaftHost implements AutoCloseable {
     }
   }
 
-  /** Lets the watcher run a short task every 100 ms. */
+  /** From now on it ticks rarely while the node rests. */
+  public void follow(Rest rest) {
+    Objects.requireNonNull(ticks).cancel(false);
+    rest.repeat(
+        watcher,
+        new PeriodicTask("the ticks of " + server.getId(), this::poll),
+        () -> rest.isResting() ? Rest.TICK : TICK);
+  }
+
+  /** Lets the watcher run a short task every 100 ms, unless the node rests. */
   public void everyTick(String name, Runnable task) {
     tasks.add(new PeriodicTask(name + " of " + server.getId(), task));
   }
@@ -342,10 +359,9 @@ public final class RaftHost implements AutoCloseable {
     everyTick("looking at the Raft groups", this::pollGroups);
     everyTick("the clock of the read gates", transport::tick);
 
-    // Ends with the executor; poll() keeps its failures to itself.
-    var _ =
+    ticks =
         watcher.scheduleWithFixedDelay(
-            this::poll, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+            this::poll, TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** A closed group answers nobody and says nothing, so it must be polled. */

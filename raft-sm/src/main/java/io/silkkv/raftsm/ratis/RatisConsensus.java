@@ -12,6 +12,7 @@ import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import io.silkkv.raftsm.rollback.MarkStore;
 import io.silkkv.raftsm.rollback.RollbackDetector;
+import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
 import java.util.Collections;
@@ -169,6 +170,11 @@ public final class RatisConsensus implements Consensus {
   @Override
   public void receiveOnlyIf(LongPredicate diskTakes) {
     transport.receiveOnlyIf(diskTakes);
+  }
+
+  @Override
+  public void follow(Rest rest) {
+    host.follow(rest);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.pulse.Elections;
 import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.runtime.PeriodicTask;
+import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.status.ReplicaState;
 import io.silkkv.raftsm.transfer.Directories;
@@ -55,6 +56,12 @@ public final class ModelConsensus implements Consensus {
   private final ScheduledExecutorService ticker;
   private final SortedMap<Long, ModelGroup> groups = new TreeMap<>();
   private final List<PeriodicTask> tasks = new ArrayList<>();
+
+  /** They stand for the timers of Ratis and gRPC, which never rest. */
+  private final List<PeriodicTask> timers = new ArrayList<>();
+
+  private Rest rest = new Rest();
+  private long ticks;
   private LongPredicate diskTakes = bytes -> true;
 
   public ModelConsensus(
@@ -83,8 +90,10 @@ public final class ModelConsensus implements Consensus {
       start(id);
     }
     host.world().raftPorts().put(host.name(), this);
-    everyTick("the groups", () -> List.copyOf(groups.values()).forEach(ModelGroup::tick));
-    everyTick("the streams of the pulse", links::tick);
+    timers.add(
+        new PeriodicTask(
+            "the groups", () -> List.copyOf(groups.values()).forEach(ModelGroup::tick)));
+    timers.add(new PeriodicTask("the streams of the pulse", links::tick));
     pulse.listen(elections);
     pulse.listen(
         new Pulse.Listener() {
@@ -95,11 +104,7 @@ public final class ModelConsensus implements Consensus {
         });
     pulse.start();
     var _ =
-        ticker.scheduleWithFixedDelay(
-            () -> tasks.forEach(PeriodicTask::run),
-            TICK_MILLIS,
-            TICK_MILLIS,
-            TimeUnit.MILLISECONDS);
+        ticker.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private Set<String> members() {
@@ -208,7 +213,9 @@ public final class ModelConsensus implements Consensus {
 
   private CompletableFuture<BitSet> ask(String peerId, List<LeaderCheck.Question> questions) {
     World world = host.world();
-    pulse.worked();
+    if (LeaderCheck.areOfClients(questions)) {
+      pulse.worked();
+    }
     ModelConsensus peer = reachable(peerId);
     if (peer == null || world.isRaftCut(host, peer.host)) {
       return CompletableFuture.completedFuture(new BitSet());
@@ -266,6 +273,18 @@ public final class ModelConsensus implements Consensus {
   @Override
   public void receiveOnlyIf(LongPredicate takes) {
     diskTakes = takes;
+  }
+
+  private void tick() {
+    timers.forEach(PeriodicTask::run);
+    if (!rest.isResting() || ++ticks % (Rest.TICK.toMillis() / TICK_MILLIS) == 0) {
+      tasks.forEach(PeriodicTask::run);
+    }
+  }
+
+  @Override
+  public void follow(Rest given) {
+    rest = given;
   }
 
   @Override

@@ -28,6 +28,8 @@ public final class MetaFollower {
   /** The read that is asked for and has not begun. */
   private final AtomicReference<@Nullable CompletableFuture<Void>> wanted = new AtomicReference<>();
 
+  private volatile boolean started;
+
   // Below: confined to the control loop's thread.
   private boolean busy;
   private long lastReadNanos;
@@ -50,6 +52,7 @@ public final class MetaFollower {
 
   /** Reads by itself from now on, until the loop ends. */
   public void start(String name) {
+    started = true;
     loop.every(name, TICK, this::tick);
   }
 
@@ -79,6 +82,10 @@ public final class MetaFollower {
     }
     busy = true;
     lastReadNanos = now;
+    if (started) {
+      // The ticks of a resting loop would be late for it.
+      loop.after(Duration.ofNanos(periodNanos), this::tick);
+    }
     CompletableFuture<Void> waiting =
         Objects.requireNonNullElseGet(wanted.getAndSet(null), CompletableFuture::new);
     var _ =

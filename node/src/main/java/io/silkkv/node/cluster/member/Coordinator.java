@@ -3,6 +3,7 @@ package io.silkkv.node.cluster.member;
 import io.silkkv.node.cluster.map.MapWriter;
 import io.silkkv.node.cluster.map.ShardMapHolder;
 import io.silkkv.node.cluster.peer.Peers;
+import io.silkkv.node.cluster.peer.StatusSource;
 import io.silkkv.node.cluster.placement.Placer;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
@@ -12,7 +13,10 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.router.placement.Plan;
 import io.silkkv.router.placement.Step;
 import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.NodeStatus;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -20,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * The placement coordinator. It works only at the node that leads the meta shard. It notes what has
  * ended, and carries out what the {@link Placer} plans. Rounds of one kind do not overlap; {@link
  * #tick} and {@link #quickTick} may be called from any thread.
+ *
+ * <p>A round first plans by the statuses that the nodes have reported. Invariant: nothing is done
+ * by those. If there is something to do, it asks all nodes and plans again.
  */
 public final class Coordinator {
   private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
@@ -37,6 +45,8 @@ public final class Coordinator {
   private final ShardMapHolder maps;
   private final MapWriter writer;
   private final Peers peers;
+  private final Supplier<Map<String, NodeStatus>> reported;
+  private final RoundPace pace = new RoundPace();
   private final Placer placer;
   private final Executor planning;
   private final LongSupplier nanoTime;
@@ -53,24 +63,27 @@ public final class Coordinator {
   private long quickRoundAt;
 
   /**
+   * @param reported the statuses that are known without asking, by node id
    * @param planning runs the planner, which is slow with many shards
    */
   public Coordinator(
       ShardMapHolder maps,
       MapWriter writer,
       Peers peers,
+      Supplier<Map<String, NodeStatus>> reported,
       Placer placer,
       Executor planning,
       LongSupplier nanoTime) {
     this.maps = maps;
     this.writer = writer;
     this.peers = peers;
+    this.reported = reported;
     this.placer = placer;
     this.planning = planning;
     this.nanoTime = nanoTime;
   }
 
-  /** One round, when this node leads the meta shard and the last round has ended. */
+  /** One round, when this node leads the meta shard, the last round has ended, and one is due. */
   public CompletableFuture<Void> tick() {
     if (!writer.here()) {
       placer.resign();
@@ -109,7 +122,36 @@ public final class Coordinator {
 
   private CompletableFuture<Void> round() {
     ShardMap map = maps.map();
-    return ask(map, map.nodes()).thenComposeAsync(snapshot -> act(map, snapshot), planning);
+    if (OperationProgress.isAwaited(map)) {
+      return askAndAct(map);
+    }
+    Map<String, NodeStatus> known = reported.get();
+    if (!pace.isDue(map, known, placer.period(), nanoTime.getAsLong())) {
+      return done();
+    }
+    if (known.isEmpty()) {
+      return askAndAct(map);
+    }
+    StatusSource unlessKnown =
+        node ->
+            known.containsKey(node.nodeId())
+                ? CompletableFuture.completedFuture(Optional.of(known.get(node.nodeId())))
+                : peers.status(node);
+    return ask(unlessKnown, map, map.nodes())
+        .thenComposeAsync(snapshot -> isAtRest(map, snapshot) ? done() : askAndAct(map), planning);
+  }
+
+  private boolean isAtRest(ShardMap map, StatusSnapshot snapshot) {
+    Plan plan = plan(map, snapshot);
+    if (plan == null || !plan.steps().isEmpty() || !plan.next().equals(map)) {
+      return false;
+    }
+    placer.accepted(plan);
+    return true;
+  }
+
+  private CompletableFuture<Void> askAndAct(ShardMap map) {
+    return ask(peers, map, map.nodes()).thenComposeAsync(snapshot -> act(map, snapshot), planning);
   }
 
   private CompletableFuture<Void> quickRound() {
@@ -122,14 +164,18 @@ public final class Coordinator {
       return done();
     }
     quickRoundAt = now;
-    return ask(map, map.nodes().stream().filter(node -> answering.contains(node.nodeId())).toList())
+    return ask(
+            peers,
+            map,
+            map.nodes().stream().filter(node -> answering.contains(node.nodeId())).toList())
         .thenCompose(snapshot -> write(map, OperationProgress.noted(map, snapshot)))
         .thenAccept(inForce -> {});
   }
 
-  private CompletableFuture<StatusSnapshot> ask(ShardMap map, List<NodeInfo> nodes) {
+  private CompletableFuture<StatusSnapshot> ask(
+      StatusSource source, ShardMap map, List<NodeInfo> nodes) {
     hint(map);
-    return StatusSnapshot.take(peers, nodes)
+    return StatusSnapshot.take(source, nodes)
         .thenApply(snapshot -> {
           answering = snapshot.statuses().keySet();
           return snapshot;
@@ -143,21 +189,27 @@ public final class Coordinator {
     }
   }
 
-  private CompletableFuture<Void> act(ShardMap map, StatusSnapshot snapshot) {
+  /** Null if this node did not even hear itself, so that the silence of others means nothing. */
+  private @Nullable Plan plan(ShardMap map, StatusSnapshot snapshot) {
     // A hint may have been lost.
     snapshot
         .nodes(status -> status.getShardMapVersion() < map.version())
         .forEach(nodeId -> peers.hint(map.node(nodeId)));
     GroupStatus meta = snapshot.leader(ShardMap.META_SHARD_ID);
     if (meta == null) {
-      // This node did not even hear itself, so the silence of others means nothing.
-      return done();
+      return null;
     }
     NodeInfo leader = map.findNode(meta.getLeaderNodeId());
     String self = leader != null && writer.hereAs(leader.peerId()) ? leader.nodeId() : "";
-    Plan plan =
-        placer.plan(
-            OperationProgress.noted(map, snapshot), snapshot.seen(map, self, meta.getTerm()));
+    return placer.plan(
+        OperationProgress.noted(map, snapshot), snapshot.seen(map, self, meta.getTerm()));
+  }
+
+  private CompletableFuture<Void> act(ShardMap map, StatusSnapshot snapshot) {
+    Plan plan = plan(map, snapshot);
+    if (plan == null) {
+      return done();
+    }
     return write(map, plan.next())
         .thenCompose(inForce -> {
           if (inForce) {

@@ -121,7 +121,7 @@ public final class MemberTasks implements AutoCloseable {
     new PeriodicTask("adopting released shards", shardSets::adoptReleased).run();
   }
 
-  /** A disk of this node has become full, or has free space again. Returns at once. */
+  /** A disk may have become full, or have free space again. Returns at once. */
   public void wakeSpace() {
     space.wake();
   }

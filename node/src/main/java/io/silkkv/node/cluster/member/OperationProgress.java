@@ -20,11 +20,11 @@ import java.util.Set;
  * Ends the pending operations of a shard map, and the upgrade, that a status snapshot shows to be
  * done. Pure functions.
  */
-final class OperationProgress {
+public final class OperationProgress {
   private OperationProgress() {}
 
   /** Whether the map waits for any group. */
-  static boolean isAwaited(ShardMap map) {
+  public static boolean isAwaited(ShardMap map) {
     return !map.handovers().isEmpty()
         || !map.merges().isEmpty()
         || !map.splitting().isEmpty()

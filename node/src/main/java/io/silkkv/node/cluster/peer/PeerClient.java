@@ -67,6 +67,12 @@ public record PeerClient(NodeChannels channels) implements Peers {
   private static final GetShardMapRequest IDENTITY_ONLY =
       MapChanges.request(null).setIdentityOnly(true).build();
 
+  private static final GetDelaysRequest WITH_LINKS =
+      GetDelaysRequest.newBuilder().setMeasureLinks(true).build();
+
+  /** An overloaded node is slow, but not cut off. */
+  private static final long PROBE_SECONDS = 4;
+
   /** A transfer waits until the target has caught up. */
   private static final long TRANSFER_SECONDS = 15;
 
@@ -220,13 +226,14 @@ public record PeerClient(NodeChannels channels) implements Peers {
         (stub, out) -> stub.getRecording(request, out));
   }
 
-  public CompletableFuture<DelayReport> delays(String nodeId, GetDelaysRequest request) {
+  /** An event loop answers it, however busy the node's other threads and its disks are. */
+  public CompletableFuture<DelayReport> delays(String nodeId) {
     return call(
         nodeId,
         TrafficClass.SHORT,
         PeerHealthGrpc::newStub,
-        SHORT_SECONDS,
-        (stub, out) -> stub.getDelays(request, out));
+        PROBE_SECONDS,
+        (stub, out) -> stub.getDelays(WITH_LINKS, out));
   }
 
   /** Tells a follower's node of hot keys. They may get lost. */

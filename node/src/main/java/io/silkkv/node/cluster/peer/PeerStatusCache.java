@@ -10,11 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * A cache of the other nodes' statuses. {@link #status} always asks, as a safety decision must.
- * Pollers use {@link #recent}, and so share their requests. Thread-safe.
+ * A cache of the other nodes' statuses. {@link #status} always asks, as a safety decision must. The
+ * transfers of several groups use {@link #recent}, and so share their requests. Thread-safe.
  */
 public final class PeerStatusCache implements Peers {
-  /** Shorter than any poller's period, so that none gets its own last answer again. */
+
   static final Duration RECENT = Duration.ofMillis(400);
 
   private final Peers peers;

@@ -2,23 +2,16 @@ package io.silkkv.node.cluster.peer;
 
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.node.cluster.map.ReplicaDirectory;
-import io.silkkv.node.cluster.map.ShardMapHolder;
 import io.silkkv.node.platform.disk.DiskStatistics;
-import io.silkkv.raftsm.replica.LocalGroup;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.status.ReplicaState;
-import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.DiskStatus;
 import io.silkkv.v1.NodeStatus;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -27,8 +20,7 @@ import java.util.function.Supplier;
 /**
  * Whether the disks that hold a shard have free space for more. A write fills the disks of all
  * replicas, and a node whose disk has no byte left must stop: so a leader refuses writes that need
- * space as soon as one of them is nearly full. Each node asks those that hold replicas of the
- * groups which it leads every second; one that does not answer is not asked for its opinion.
+ * space as soon as one of them is nearly full. A node that has long been silent holds nobody up.
  *
  * <p>While the own disk is nearly full, what memory holds is flushed: deletes free nothing before
  * they are in files, which compaction reads, and the log that they are in is kept until then.
@@ -37,7 +29,6 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class ReplicaDiskSpace {
-  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Between flushes of a disk that is full: each makes a file. */
   private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -50,24 +41,18 @@ public final class ReplicaDiskSpace {
 
   private final String nodeId;
   private final Supplier<DiskStatistics> disk;
-  private final StatusSource peers;
-  private final ShardMapHolder maps;
+  private final Supplier<Map<String, NodeStatus>> statuses;
   private final ReplicaDirectory replicas;
   private final Executor flushing;
   private final LongSupplier nanoTime;
 
   private record Report(String why, long at) {}
 
-  /** Other nodes without free space. */
-  private final Map<String, Report> others = new ConcurrentHashMap<>();
+  /** Other nodes without free space; confined to the thread that ticks. */
+  private final Map<String, Report> others = new HashMap<>();
 
   /** Nodes without free space, and why; nearly always empty. */
   private volatile Map<String, String> full = Map.of();
-
-  /** Confined to the thread that ticks. */
-  private long askedAt;
-
-  private boolean asked;
 
   /** When memory was last flushed to free space; confined to the thread that ticks. */
   private long flushedAt;
@@ -79,20 +64,19 @@ public final class ReplicaDiskSpace {
 
   /**
    * @param disk of this node; must not wait
+   * @param statuses of the nodes that answer, by node id; must not wait
    * @param flushing begins flushes, which may wait for an entry that is being applied
    */
   public ReplicaDiskSpace(
       String nodeId,
       Supplier<DiskStatistics> disk,
-      StatusSource peers,
-      ShardMapHolder maps,
+      Supplier<Map<String, NodeStatus>> statuses,
       ReplicaDirectory replicas,
       Executor flushing,
       LongSupplier nanoTime) {
     this.nodeId = nodeId;
     this.disk = disk;
-    this.peers = peers;
-    this.maps = maps;
+    this.statuses = statuses;
     this.replicas = replicas;
     this.flushing = flushing;
     this.nanoTime = nanoTime;
@@ -106,13 +90,7 @@ public final class ReplicaDiskSpace {
   /** Polls the disks; never waits. Call it often, from one thread. */
   public void tick() {
     long now = nanoTime.getAsLong();
-    if (!asked || now - askedAt >= PERIOD_NANOS) {
-      asked = true;
-      askedAt = now;
-      for (NodeInfo node : concerned()) {
-        var _ = peers.status(node).thenAccept(status -> note(node.nodeId(), status));
-      }
-    }
+    statuses.get().forEach((node, status) -> note(node, status.getDisk(), now));
     others.values().removeIf(report -> now - report.at() > VALID_NANOS);
     Map<String, String> found = new HashMap<>();
     others.forEach((node, report) -> found.put(node, report.why()));
@@ -153,30 +131,10 @@ public final class ReplicaDiskSpace {
     }
   }
 
-  private Set<NodeInfo> concerned() {
-    Set<NodeInfo> nodes = new HashSet<>();
-    for (LocalGroup group : replicas.groups()) {
-      var planned = group.leads() ? maps.map().group(group.number()) : null;
-      if (planned != null) {
-        for (ReplicaRef other : planned.replicas()) {
-          NodeInfo node = maps.map().findNode(other.nodeId());
-          if (node != null && !other.nodeId().equals(nodeId)) {
-            nodes.add(node);
-          }
-        }
-      }
-    }
-    return nodes;
-  }
-
-  private void note(String node, Optional<NodeStatus> status) {
-    if (status.isEmpty()) {
-      return;
-    }
-    DiskStatus report = status.get().getDisk();
-    if (report.getFull()) {
+  private void note(String node, DiskStatus report, long now) {
+    if (report.getFull() && !node.equals(nodeId)) {
       String why = why(node, report.getFreeBytes(), report.getReservedBytes());
-      others.put(node, new Report(why, nanoTime.getAsLong()));
+      others.put(node, new Report(why, now));
     } else {
       others.remove(node);
     }

@@ -7,16 +7,19 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
  * The liveness of the nodes: when a coordinator last heard each. The coordinator exchanges this
  * with all nodes, so its successor goes on where it stopped, and a node knows it without a quorum
- * too. Sightings are ordered by their rounds and travel as ages, so clocks may differ. Thread-safe.
+ * too. Sightings are ordered by their rounds and travel as ages, so clocks may differ. Rounds are
+ * rare in a calm cluster, so this node's own pulse tells when a silence began. Thread-safe.
  */
 public final class NodeLiveness {
   /** A shorter silence may be a pause, and is no event. */
@@ -46,6 +49,7 @@ public final class NodeLiveness {
   }
 
   private final Journal journal;
+  private final Function<String, OptionalLong> heardAt;
   private final LongSupplier nanoTime;
 
   /** One for each node of the map. */
@@ -60,7 +64,11 @@ public final class NodeLiveness {
   @GuardedBy("this")
   private Entry last = new Entry(Sighting.getDefaultInstance(), 0);
 
-  NodeLiveness(Journal journal, LongSupplier nanoTime) {
+  /**
+   * @param heardAt when this node has last heard another; must not wait
+   */
+  NodeLiveness(Journal journal, Function<String, OptionalLong> heardAt, LongSupplier nanoTime) {
+    this.heardAt = heardAt;
     this.journal = journal;
     this.nanoTime = nanoTime;
   }
@@ -85,7 +93,7 @@ public final class NodeLiveness {
     Map<String, Sighting> silent = new HashMap<>();
     for (String node : members.stream().sorted().toList()) {
       Sighting unheard = Sighting.newBuilder().setNodeId(node).setWitness(self).build();
-      Entry known = entries.getOrDefault(node, new Entry(unheard, now));
+      Entry known = lastHeard(entries.getOrDefault(node, new Entry(unheard, now)));
       if (answered.contains(node)) {
         entries.put(node, new Entry(last.sighting.toBuilder().setNodeId(node).build(), now));
         if (known.isDown()) {
@@ -103,6 +111,11 @@ public final class NodeLiveness {
       }
     }
     return silent;
+  }
+
+  private Entry lastHeard(Entry entry) {
+    long nanos = heardAt.apply(entry.sighting.getNodeId()).orElse(entry.nanos);
+    return !entry.isDown() && nanos - entry.nanos > 0 ? new Entry(entry.sighting, nanos) : entry;
   }
 
   /** Takes what a coordinator knows, and returns what that may lack. */
@@ -153,6 +166,6 @@ public final class NodeLiveness {
   /** The last one of each node, as far as this node knows. */
   public synchronized List<Sighting> sightings() {
     long now = nanoTime.getAsLong();
-    return entries.values().stream().map(entry -> entry.at(now)).toList();
+    return entries.values().stream().map(entry -> lastHeard(entry).at(now)).toList();
   }
 }

@@ -22,7 +22,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,16 +64,18 @@ public final class Placer {
       Map<Long, GroupStatistics> groups) {}
 
   /**
+   * @param heardAt when this node has last heard another; must not wait
    * @param leaderCalm how long leaders must have stayed before one is moved for balance
    * @param configuredGroups the wanted number of data groups; 0 to follow the hardware
    */
   public Placer(
       StatisticsPolls.Source source,
       Journal journal,
+      Function<String, OptionalLong> heardAt,
       Duration leaderCalm,
       int configuredGroups,
       LongSupplier nanoTime) {
-    this.liveness = new NodeLiveness(journal, nanoTime);
+    this.liveness = new NodeLiveness(journal, heardAt, nanoTime);
     this.polls =
         new StatisticsPolls((node, what) -> source.statistics(node, what).thenApply(this::learn));
     this.journal = journal;
@@ -113,6 +117,13 @@ public final class Placer {
             silences,
             Duration.ofNanos(now - watchingSince));
     return plan;
+  }
+
+  /** How often the statistics of the nodes are renewed; zero before the first plan. */
+  public Duration period() {
+    PlacementRound round = last;
+    return Duration.ofNanos(
+        round == null ? 0 : StatisticsPolls.periodNanos(round.settings().window().toMillis()));
   }
 
   /** The map of the last plan is in force. Otherwise the next round plans as if it had not been. */

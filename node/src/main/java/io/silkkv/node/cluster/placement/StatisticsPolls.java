@@ -53,15 +53,19 @@ public final class StatisticsPolls {
     this.source = source;
   }
 
+  static long periodNanos(long windowMillis) {
+    return TimeUnit.MILLISECONDS.toNanos(
+        Math.min(LONGEST_PERIOD_MILLIS, windowMillis / POLLS_PER_WINDOW));
+  }
+
   boolean hasAsked(Set<String> nodeIds) {
     return asked.containsAll(nodeIds);
   }
 
   /** Asks those of the nodes that are due, and returns what is known now. */
   ClusterStatistics poll(ShardMap map, Set<String> answering, GetFiguresRequest what, long now) {
-    long period =
-        TimeUnit.MILLISECONDS.toNanos(
-            Math.min(LONGEST_PERIOD_MILLIS, what.getWindowMillis() / POLLS_PER_WINDOW));
+    // Rounds that come once in a period must not miss every other poll.
+    long period = periodNanos(what.getWindowMillis()) / 8 * 7;
     polls.keySet().retainAll(answering);
     asked.removeIf(nodeId -> map.findNode(nodeId) == null);
     Map<String, GetFiguresResponse> known = new HashMap<>();

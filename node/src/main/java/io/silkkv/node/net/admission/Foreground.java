@@ -1,7 +1,7 @@
 package io.silkkv.node.net.admission;
 
+import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.v1.NodeStatus;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -16,34 +16,38 @@ public final class Foreground {
   /** The time constant of the rate's average. */
   private static final double MEMORY_NANOS = 0.5e9;
 
-  /** How long after a background call the node expects another. */
-  private static final long INTEREST_NANOS = TimeUnit.SECONDS.toNanos(30);
-
   /** What metrics and statuses call the pressure while background calls yield. */
   private static final double PRESSURE = 0.25;
 
+  private final Rest rest;
   private final LongAdder calls = new LongAdder();
   private final LongAdder backgroundCalls = new LongAdder();
 
   // Below: confined to the thread that ticks.
   private long tickNanos;
   private long callsSeen;
-  private long backgroundCallsSeen;
-  private long interestNanos;
 
   // Below: written by the thread that ticks.
   private volatile double rateHere;
-  private volatile boolean wanted;
 
   private volatile boolean activeElsewhere;
 
   public Foreground(long nowNanos) {
+    this(nowNanos, new Rest());
+  }
+
+  /**
+   * @param rest each call ends it
+   */
+  public Foreground(long nowNanos, Rest rest) {
     this.tickNanos = nowNanos;
+    this.rest = rest;
   }
 
   /** A client's call has come. */
   public void count(boolean background) {
     (background ? backgroundCalls : calls).increment();
+    rest.end();
   }
 
   /** Brings the rate up to date. For one thread, several times a second. */
@@ -56,23 +60,13 @@ public final class Foreground {
     double latest = (all - callsSeen) * 1e9 / elapsed;
     rateHere = latest + (rateHere - latest) * Math.exp(-elapsed / MEMORY_NANOS);
 
-    long background = backgroundCalls.sum();
-    interestNanos =
-        background > backgroundCallsSeen ? INTEREST_NANOS : Math.max(0, interestNanos - elapsed);
-    wanted = interestNanos > 0;
     tickNanos = nowNanos;
     callsSeen = all;
-    backgroundCallsSeen = background;
   }
 
   /** Foreground calls a second at this node. */
   public double rateHere() {
     return rateHere;
-  }
-
-  /** Whether background calls came lately, so that the other nodes' clients matter. */
-  public boolean isWanted() {
-    return wanted;
   }
 
   /** Sets whether a node that shares a group with this one has a foreground load. */
@@ -88,6 +82,11 @@ public final class Foreground {
   /** Whether another node has a foreground load of its own. */
   public static boolean isActiveAt(NodeStatus node) {
     return node.getForegroundCallsPerSecond() >= IDLE_RATE;
+  }
+
+  /** A rate of calls that tells other nodes only whether it is a load, and so rarely changes. */
+  public int steadyRate() {
+    return rateHere >= IDLE_RATE ? (int) IDLE_RATE : 0;
   }
 
   /** {@link #isActive} as a number for the metrics. */

@@ -17,6 +17,7 @@ import io.silkkv.node.platform.disk.DiskStatistics;
 import io.silkkv.node.platform.disk.WatchedVolume;
 import io.silkkv.node.serve.rpc.DataPlane;
 import io.silkkv.node.serve.rpc.wait.NodeHealth;
+import io.silkkv.raftsm.group.ApplyLag;
 import io.silkkv.raftsm.member.GroupMembers;
 import io.silkkv.raftsm.replica.LocalGroup;
 import io.silkkv.raftsm.replica.Replica;
@@ -26,8 +27,10 @@ import io.silkkv.raftsm.status.ReplicaState;
 import io.silkkv.router.FeatureLevel;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.placement.LeaderRank;
 import io.silkkv.v1.DiskStatus;
 import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.HealthStatus;
 import io.silkkv.v1.IoClassStatus;
 import io.silkkv.v1.IoStatus;
 import io.silkkv.v1.IoTraffic;
@@ -58,6 +61,9 @@ public final class StatusReport {
   private static final Logger LOG = LoggerFactory.getLogger(StatusReport.class);
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long NANOS_PER_MICRO = 1_000;
+
+  /** A steady status tells the free space to one part in a thousand. */
+  private static final int FREE_SPACE_BITS = 10;
 
   private final StatusInputs inputs;
   private final ReplicaDirectory replicas;
@@ -91,35 +97,86 @@ public final class StatusReport {
     this.startNanos = nanoTime.getAsLong();
   }
 
-  /** The node and its groups: what other nodes poll. Asks no engine. */
+  /** What is cheap to look at for each sample, and changes when the {@link #steady} status does. */
+  record Signs(
+      HealthStatus verdict,
+      boolean overloaded,
+      boolean lags,
+      boolean slowDisk,
+      int foreground,
+      boolean cold,
+      long intactGroups) {}
+
+  Signs signs(NodeSample sample) {
+    return new Signs(
+        health.verdict(),
+        sample.overloaded(),
+        ApplyLag.isFar(sample.applyLagMillis()),
+        sample.disk().statistics().slow(),
+        foreground.steadyRate(),
+        uptimeMillis() < LeaderRank.COLD_TIME.toMillis(),
+        replicas.groups().stream().filter(LocalGroup::intact).count());
+  }
+
+  /**
+   * What the pulse tells other nodes. It stays the same while the node merely serves calls, and
+   * does not grow with the shards.
+   */
+  NodeStatus steady() {
+    ShardMap map = maps.map();
+    long warm = LeaderRank.COLD_TIME.toMillis();
+    NodeStatus.Builder status =
+        ofNode(map, inputs.lastSample().get())
+            .clearProblems()
+            .setUptimeMillis(uptimeMillis() < warm ? 0 : warm)
+            .setForegroundCallsPerSecond(foreground.steadyRate());
+    DiskStatus.Builder disk = status.getDiskBuilder().clearProbeMicros();
+    long free = disk.getFreeBytes();
+    disk.setFreeBytes(free - free % Math.max(1, Long.highestOneBit(free) >> FREE_SPACE_BITS));
+    for (LocalGroup group : replicas.groups()) {
+      long lag = group.applyLag().toMillis();
+      status.addGroups(
+          roleIn(map, group, group.state()).setApplyLagMillis(ApplyLag.isFar(lag) ? lag : 0));
+    }
+    return status.build();
+  }
+
+  private long uptimeMillis() {
+    return (nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI;
+  }
+
+  /** The node and its groups: what other nodes ask for. Asks no engine. */
   NodeStatus brief() {
     return brief(inputs.lastSample().get()).build();
   }
 
   private NodeStatus.Builder brief(NodeSample sample) {
     ShardMap map = maps.map();
-    List<String> problems = health.problems();
-    String fault = health.fault();
     NodeStatus.Builder status =
-        NodeStatus.newBuilder()
-            .setNodeId(inputs.nodeId())
-            .setPeerId(inputs.peerId())
-            .setVersion(ReleaseVersion.RUNNING.toString())
-            .setSupportedFeatureLevel(FeatureLevel.CURRENT)
-            .setProcessors(inputs.processors())
-            .setReady(problems.isEmpty() && fault.isEmpty())
-            .addAllProblems(problems)
-            .setUptimeMillis((nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI)
-            .setShardMapVersion(maps.confirmed() ? map.version() : 0)
-            .setFault(fault)
-            .setHealth(health.verdict())
-            .setOverloaded(sample.overloaded())
-            .setTurn(TurnStatus.newBuilder().setDueBytes(sample.disk().dueBytes()))
-            .setForegroundCallsPerSecond((int) foreground.rateHere())
-            .setForegroundPressure(foreground.pressureHere())
-            .setDisk(diskStatus(health.disk()));
+        ofNode(map, sample).setTurn(TurnStatus.newBuilder().setDueBytes(sample.disk().dueBytes()));
     replicas.groups().forEach(group -> status.addGroups(groupStatus(map, group)));
     return status;
+  }
+
+  private NodeStatus.Builder ofNode(ShardMap map, NodeSample sample) {
+    List<String> problems = health.problems();
+    String fault = health.fault();
+    return NodeStatus.newBuilder()
+        .setNodeId(inputs.nodeId())
+        .setPeerId(inputs.peerId())
+        .setVersion(ReleaseVersion.RUNNING.toString())
+        .setSupportedFeatureLevel(FeatureLevel.CURRENT)
+        .setProcessors(inputs.processors())
+        .setReady(problems.isEmpty() && fault.isEmpty())
+        .addAllProblems(problems)
+        .setUptimeMillis(uptimeMillis())
+        .setShardMapVersion(maps.confirmed() ? map.version() : 0)
+        .setFault(fault)
+        .setHealth(health.verdict())
+        .setOverloaded(sample.overloaded())
+        .setForegroundCallsPerSecond((int) foreground.rateHere())
+        .setForegroundPressure(foreground.pressureHere())
+        .setDisk(diskStatus(health.disk()));
   }
 
   /** The brief status with the scheduler's statistics, the volumes, and the dates of backups. */
@@ -251,12 +308,7 @@ public final class StatusReport {
     GroupMembers members = group.members();
     List<ReleasedShard> released = group.released();
     ReplicaState state = group.state();
-    return GroupStatus.newBuilder()
-        .setNumber(group.number())
-        .setRole(role(state.role()))
-        .setTerm(state.term())
-        .setLeaderNodeId(leaderNode(map, state.leaderPeerId()))
-        .setLeaderReady(state.ready())
+    return roleIn(map, group, state)
         .setCommittedIndex(state.committedIndex())
         .setAppliedIndex(state.appliedIndex())
         .setFlushedIndex(state.flushedIndex())
@@ -264,8 +316,6 @@ public final class StatusReport {
         .addAllVoters(new TreeSet<>(members.voters()))
         .setVotersSettled(members.settled())
         .setHaltedAtMapVersion(haltedAt)
-        .setFounded(group.founded())
-        .setWhole(group.intact())
         .addAllShards(group.shards())
         .addAllHeld(group.held())
         .setStalledMillis(group.stalled().toMillis())
@@ -273,6 +323,17 @@ public final class StatusReport {
         .setLeaderlessMillis(leaderless.apply(group.number()).toMillis())
         .addAllReleased(released.stream().map(StatusReport::releasedStatus).toList())
         .build();
+  }
+
+  private static GroupStatus.Builder roleIn(ShardMap map, LocalGroup group, ReplicaState state) {
+    return GroupStatus.newBuilder()
+        .setNumber(group.number())
+        .setRole(role(state.role()))
+        .setTerm(state.term())
+        .setLeaderNodeId(leaderNode(map, state.leaderPeerId()))
+        .setLeaderReady(state.ready())
+        .setFounded(group.founded())
+        .setWhole(group.intact());
   }
 
   private static ReleasedShardStatus releasedStatus(ReleasedShard shard) {

@@ -2,11 +2,10 @@ package io.silkkv.node.observe.health;
 
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.cluster.leader.LeaderEviction;
-import io.silkkv.node.cluster.map.ShardMapHolder;
-import io.silkkv.node.cluster.peer.PeerClient;
+import io.silkkv.node.cluster.view.ClusterView;
+import io.silkkv.node.cluster.view.Heard;
 import io.silkkv.node.observe.sample.NodeSample;
-import io.silkkv.router.ReplicaRef;
-import io.silkkv.router.ShardMap;
+import io.silkkv.node.observe.sample.NodeSampler;
 import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.GetDelaysRequest;
 import io.silkkv.v1.HealthStatus;
@@ -18,18 +17,17 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds this node's {@link SlowNodeDetector} with samples, and publishes its verdicts. It asks the
- * neighbours only while one of them or this node has work, looks slow, or reaches no leader. It
- * works on the thread of the {@code NodeSampler}. Thread-safe.
+ * Feeds this node's {@link SlowNodeDetector} with samples, and with what the {@link ClusterView}
+ * has heard. It publishes the verdicts, and works on the thread of the {@code NodeSampler}.
+ * Thread-safe.
  */
 public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     implements AutoCloseable {
-  /** Longer than it takes to find a cut link, which may be why the work has stopped. */
+  /** For so long after its last work, a node is still busy. */
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int MAX_NEIGHBOURS = 32;
@@ -39,19 +37,13 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
    *
    * @param thread that of the samples
    * @param calls counts the calls of clients
-   * @param alone whether the node reaches no leader
    * @param whenUnfit runs after each verdict by which leaderships should move; must not wait
    */
   public record Feed(
-      Executor thread,
-      HealthSampler sensors,
-      LongSupplier calls,
-      BooleanSupplier alone,
-      Runnable whenUnfit) {}
+      Executor thread, HealthSampler sensors, LongSupplier calls, Runnable whenUnfit) {}
 
   private final String nodeId;
-  private final ShardMapHolder maps;
-  private final PeerClient peers;
+  private final ClusterView view;
   private final BiConsumer<String, Map<String, String>> events;
   private final LongSupplier nanoTime;
   private final RoundTrips roundTrips = new RoundTrips();
@@ -65,17 +57,14 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   /** Written by the thread. */
   private volatile String problem = "";
 
-  /** Until when a neighbour wants this node's round trips; written by event loops. */
-  private volatile long wantedUntil;
-
   // Below: confined to the thread, once started.
   private final SlowNodeDetector judge;
   private @Nullable NodeSample last;
   private List<String> neighbours = List.of();
-  private long mapVersion = -1;
+
   private long activeUntil;
   private long lastCalls;
-  private boolean asked;
+  private boolean busy;
 
   /**
    * @param events takes the kind and the details of each change of the verdict
@@ -83,18 +72,15 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   public HealthMonitor(
       String nodeId,
       int floorMillis,
-      ShardMapHolder maps,
-      PeerClient peers,
+      ClusterView view,
       BiConsumer<String, Map<String, String>> events,
       LongSupplier nanoTime) {
     this.nodeId = nodeId;
     this.judge = new SlowNodeDetector(nodeId, floorMillis);
-    this.maps = maps;
-    this.peers = peers;
+    this.view = view;
     this.events = events;
     this.nanoTime = nanoTime;
-    this.wantedUntil = nanoTime.getAsLong();
-    this.activeUntil = wantedUntil;
+    this.activeUntil = nanoTime.getAsLong();
   }
 
   /** From now on it judges the samples that it gets. */
@@ -102,9 +88,14 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     feed = given;
   }
 
-  /** Whether it compares this node with others at present. For the thread of the samples. */
-  public boolean isComparing() {
-    return asked;
+  /** Whether the node has had work lately, or looks slow. For the thread of the samples. */
+  public boolean isBusy() {
+    return busy;
+  }
+
+  /** What the neighbours need for their verdicts. */
+  public DelayReport report() {
+    return report;
   }
 
   /** The latest verdict. */
@@ -131,9 +122,6 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
 
   @Override
   public void getDelays(GetDelaysRequest request, StreamObserver<DelayReport> out) {
-    if (request.getMeasureLinks()) {
-      wantedUntil = nanoTime.getAsLong() + LINGER_NANOS;
-    }
     out.onNext(report);
     out.onCompleted();
   }
@@ -149,58 +137,37 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   }
 
   private void round(Feed fed, long now, HealthSample sample) {
-    followMap();
+    listen();
     HealthStatus before = verdict();
-    report = judge.judge(now, sample, asked);
+    report = judge.judge(now, sample);
     problem = judge.problem();
     if (LeaderEviction.isDue(verdict())) {
       fed.whenUnfit.run();
     }
     announce(before, verdict());
     long called = fed.calls.getAsLong();
-    if (called != lastCalls
-        || sample.logSync() != HealthSample.NONE
-        || judge.isSuspect()
-        || fed.alone.getAsBoolean()) {
+    if (called != lastCalls || sample.logSync() != HealthSample.NONE || judge.isSuspect()) {
       activeUntil = now + LINGER_NANOS;
     }
     lastCalls = called;
-    boolean active = now - activeUntil < 0;
-    asked = active || now - wantedUntil < 0;
-    if (asked) {
-      GetDelaysRequest request = GetDelaysRequest.newBuilder().setMeasureLinks(active).build();
-      neighbours.forEach(neighbour -> ask(neighbour, request, fed.thread));
+    busy = now - activeUntil < 0;
+  }
+
+  private void listen() {
+    List<String> all = view.neighbours();
+    List<String> compared = all.subList(0, Math.min(all.size(), MAX_NEIGHBOURS));
+    if (!compared.equals(neighbours)) {
+      neighbours = compared;
+      judge.compareWith(compared);
     }
-  }
-
-  /** The call's deadline bounds how many are under way. A failure counts as silence. */
-  private void ask(String neighbour, GetDelaysRequest request, Executor thread) {
-    long sent = nanoTime.getAsLong();
-    var _ =
-        peers
-            .delays(neighbour, request)
-            .whenComplete((answer, failure) ->
-                roundTrips.add(neighbour, nanoTime.getAsLong() - sent, failure == null))
-            .thenAcceptAsync(
-                answer ->
-                    judge.heard(
-                        neighbour, answer, HealthSampler.millis(nanoTime.getAsLong() - sent)),
-                thread);
-  }
-
-  private void followMap() {
-    ShardMap map = maps.map();
-    if (maps.confirmed() && map.version() != mapVersion) {
-      mapVersion = map.version();
-      neighbours =
-          map.groups().stream()
-              .filter(group -> group.replicaOn(nodeId) != null)
-              .flatMap(group -> group.replicas().stream().map(ReplicaRef::nodeId))
-              .filter(other -> !other.equals(nodeId))
-              .distinct()
-              .limit(MAX_NEIGHBOURS)
-              .toList();
-      judge.compareWith(neighbours);
+    for (String neighbour : compared) {
+      Heard heard = view.heard(neighbour);
+      if (heard != null) {
+        roundTrips.add(neighbour, heard.roundTripNanos(), true);
+        judge.heard(neighbour, heard.delays(), HealthSampler.millis(heard.roundTripNanos()));
+      } else if (!view.statuses().containsKey(neighbour)) {
+        roundTrips.add(neighbour, NodeSampler.PERIOD.toNanos(), false);
+      }
     }
   }
 

@@ -33,15 +33,15 @@ final class Neighbour {
     roundTrip = Math.max(roundTrip, millis);
   }
 
-  /** Ends a sample. Silence means nothing unless the neighbour was asked. */
-  void sample(boolean asked, int explainedMillis) {
+  /** Ends a sample. */
+  void sample(int explainedMillis) {
     boolean heard = roundTrip != HealthSample.NONE;
     answered = heard ? answered + 1 : 0;
-    silent = heard || !asked ? 0 : silent + 1;
+    silent = heard ? 0 : silent + 1;
     restored |= answers();
     roundTrips.add(Math.max(0, roundTrip), explainedMillis);
     roundTrip = HealthSample.NONE;
-    if (!asked || silent >= FRESH) {
+    if (silent >= FRESH) {
       report = DelayReport.getDefaultInstance();
     }
   }

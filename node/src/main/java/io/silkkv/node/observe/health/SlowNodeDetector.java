@@ -111,7 +111,7 @@ final class SlowNodeDetector {
     stalls.fault(now);
   }
 
-  /** Whether the next verdict needs the neighbours' reports, even if the node is idle. */
+  /** Whether something may be wrong, so that the next sample should be a detailed one. */
   boolean isSuspect() {
     return suspect;
   }
@@ -124,13 +124,9 @@ final class SlowNodeDetector {
     return problem;
   }
 
-  /**
-   * Takes the next sample, and returns the verdict with what the neighbours need for theirs.
-   *
-   * @param asked whether the neighbours were asked since the last call
-   */
-  DelayReport judge(long now, HealthSample sample, boolean asked) {
-    add(sample, asked);
+  /** Takes the next sample, and returns the verdict with what the neighbours need for theirs. */
+  DelayReport judge(long now, HealthSample sample) {
+    add(sample);
     addReads(now, sample);
     refusals.add(sample.groups(), neighbours.values().stream().map(Neighbour::report).toList());
     suspect = sample.overLimit() || refusals.any();
@@ -191,7 +187,7 @@ final class SlowNodeDetector {
     return refusals.fault().isEmpty() ? null : new Mark(Verdicts.WRITES, refusals.fault());
   }
 
-  private void add(HealthSample sample, boolean asked) {
+  private void add(HealthSample sample) {
     double larger = LARGER * sample.load().allowedCpus();
     long largerNodes = neighbours.values().stream().filter(n -> n.allowedCpus() >= larger).count();
     load.add(sample, isMajority((int) largerNodes));
@@ -206,7 +202,7 @@ final class SlowNodeDetector {
     }
     boolean distant = mark != null && mark.reason().equals(Verdicts.NETWORK);
     for (Neighbour neighbour : neighbours.values()) {
-      neighbour.sample(asked, load.ofRoundTrips(distant));
+      neighbour.sample(load.ofRoundTrips(distant));
     }
     if (load.isOverloadedByCalls() && mark == null) {
       // The delays began before the overload was known.
@@ -260,7 +256,7 @@ final class SlowNodeDetector {
     for (Neighbour neighbour : neighbours.values()) {
       int own = delays(signal, neighbour).level(pattern);
       if (own >= pattern.floors * floorMillis) {
-        // Between distant nodes, asking would otherwise be its own reason to go on.
+        // Distant nodes would be suspect for ever.
         suspect |= signal != Signal.ROUND_TRIP;
         int theirs = neighbour.delay(signal, pattern, nodeId);
         if (theirs != HealthSample.NONE && own > (long) TIMES * theirs) {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Takes a {@link NodeSample} twice a second, and hands it to its readers. In between, its timer
- * ticks for the {@link ProcessPauses}.
+ * ticks for the {@link ProcessPauses}, unless the node rests. Each node has its own phase.
  *
  * <p>It has its own thread, because it measures how late that thread wakes, and must go on while a
  * disk holds up the others. So neither it nor a reader may wait. Thread-safe.
@@ -33,8 +33,13 @@ import java.util.stream.Stream;
 public final class NodeSampler implements AutoCloseable {
   public static final Duration PERIOD = Duration.ofMillis(500);
 
-  /** The limit of CPUs is in files of the kernel, so an idle node reads it for one in so many. */
-  private static final int SAMPLES_PER_LIMIT = 4;
+  /** The limit of CPUs is in several files of the kernel, so it is read for one in so many. */
+  private static final int SAMPLES_PER_LIMIT = 20;
+
+  /** A timer that is this late may have met a new limit. */
+  private static final long THROTTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private static final int TICKS_PER_SAMPLE = (int) (PERIOD.toNanos() / ProcessPauses.TICK_NANOS);
 
   /**
    * The parts that count.
@@ -66,7 +71,12 @@ public final class NodeSampler implements AutoCloseable {
   // Below: confined to the thread, once started.
   private List<Runnable> readers = List.of();
   private BooleanSupplier busy = () -> false;
+  private BooleanSupplier resting = () -> false;
   private long samples;
+  private long sampleAt;
+
+  /** How much sooner the second sample is taken. */
+  private long phaseNanos;
 
   public NodeSampler(Sources sources) {
     Machine machine = sources.machine;
@@ -85,13 +95,19 @@ public final class NodeSampler implements AutoCloseable {
    * @param busy whether the next sample needs the machine's idle time, from a file of the kernel
    * @param readers get each sample on the thread, from one of this moment on
    */
-  public void start(BooleanSupplier busy, List<Consumer<NodeSample>> readers) {
+  public void start(
+      BooleanSupplier busy, BooleanSupplier resting, List<Consumer<NodeSample>> readers) {
     this.busy = busy;
+    this.resting = resting;
     this.readers =
         readers.stream()
             .<Runnable>map(each -> new PeriodicTask("reading a sample", () -> each.accept(last)))
             .toList();
-    thread.execute(tick);
+    long random = sources.machine.platform().newId().getLeastSignificantBits();
+    long phase = Math.floorMod(random, PERIOD.toNanos() - ProcessPauses.TICK_NANOS);
+    long withinTick = phase % ProcessPauses.TICK_NANOS;
+    phaseNanos = phase - withinTick;
+    var _ = thread.schedule(tick, withinTick, TimeUnit.NANOSECONDS);
   }
 
   /** Where the readers run. */
@@ -113,12 +129,20 @@ public final class NodeSampler implements AutoCloseable {
 
   private void tick() {
     long now = nanoTime.getAsLong();
-    long due = sources.calls.waits().pauses().ticked(now);
+    ProcessPauses pauses = sources.calls.waits().pauses();
+    boolean sampling = samples == 0 || now - sampleAt > -ProcessPauses.TICK_NANOS / 2;
+    long due = pauses.ticked(now, sampling && resting.getAsBoolean() ? TICKS_PER_SAMPLE : 1);
     var _ = thread.schedule(tick, due - now, TimeUnit.NANOSECONDS);
-    if (samples == 0 || now - last.nanos() > PERIOD.toNanos() - ProcessPauses.TICK_NANOS / 2) {
-      boolean detailed = busy.getAsBoolean();
-      double limit = samples++ % SAMPLES_PER_LIMIT == 0 || detailed ? limit() : last.cpu().limit();
-      last = take(now, detailed ? idleCpu.getAsLong() : -1, limit);
+    if (sampling) {
+      sampleAt = now + PERIOD.toNanos() - (samples == 0 ? phaseNanos : 0);
+      boolean readsLimit =
+          samples++ % SAMPLES_PER_LIMIT == 0
+              || pauses.latenessSince(last.nanos()).longestNanos() >= THROTTLED_NANOS;
+      last =
+          take(
+              now,
+              busy.getAsBoolean() ? idleCpu.getAsLong() : -1,
+              readsLimit ? limit() : last.cpu().limit());
       readers.forEach(Runnable::run);
     }
   }

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.raftsm.runtime.Threads;
 import java.time.Duration;
 import java.util.List;
@@ -28,12 +29,16 @@ import org.slf4j.LoggerFactory;
  * Runs a node's periodic work as named {@link Reconciler}s. Steps that never wait share one thread.
  * The others borrow a worker, of which there is at most one for each such reconciler and each
  * {@link #serialExecutor}. All periods count from the same moment, so one wake-up serves all that
- * are due. Thread-safe.
+ * are due. While the node {@linkplain Rest rests}, no period is shorter than two seconds.
+ * Thread-safe.
  */
 public final class ControlLoop implements MeterBinder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
 
+  private static final long RESTING_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final Platform platform;
+  private final Rest rest = new Rest();
   private final ScheduledExecutorService thread;
   private final ExecutorService workers;
   private final List<Reconciler> reconcilers = new CopyOnWriteArrayList<>();
@@ -41,16 +46,31 @@ public final class ControlLoop implements MeterBinder, AutoCloseable {
   private final long origin;
 
   public ControlLoop(Platform platform) {
+    this(platform, 0);
+  }
+
+  /** One whose periods begin at a random moment, so that nodes do not work at the same instant. */
+  public static ControlLoop staggered(Platform platform) {
+    return new ControlLoop(
+        platform, Math.floorMod(platform.newId().getLeastSignificantBits(), RESTING_NANOS));
+  }
+
+  private ControlLoop(Platform platform, long phaseNanos) {
     this.platform = platform;
     this.thread = platform.timer("silkkv-control");
     this.workers = platform.onDemand("silkkv-control");
     this.nanoTime = platform.nanoTime();
-    this.origin = nanoTime.getAsLong();
+    this.origin = nanoTime.getAsLong() - phaseNanos;
   }
 
   /** What it runs on. */
   public Platform platform() {
     return platform;
+  }
+
+  /** That of the node. It begins only if somebody reviews it. */
+  public Rest rest() {
+    return rest;
   }
 
   /** The node's clock. */
@@ -90,15 +110,15 @@ public final class ControlLoop implements MeterBinder, AutoCloseable {
                 reconciler.tick();
               }
             });
-    execute(() -> repeat(tick, period.toNanos()));
+    execute(tick);
+    rest.repeat(thread, tick, () -> untilNext(period.toNanos()));
     return reconciler;
   }
 
   /** Periods that a paused process has missed are skipped. */
-  private void repeat(Runnable tick, long periodNanos) {
-    long passed = (nanoTime.getAsLong() - origin) % periodNanos;
-    after(Duration.ofNanos(periodNanos - passed), () -> repeat(tick, periodNanos));
-    tick.run();
+  private Duration untilNext(long periodNanos) {
+    long nanos = rest.isResting() ? Math.max(periodNanos, RESTING_NANOS) : periodNanos;
+    return Duration.ofNanos(nanos - (nanoTime.getAsLong() - origin) % nanos);
   }
 
   /** Runs a task that never waits on the loop's thread; not at all once the loop is closed. */

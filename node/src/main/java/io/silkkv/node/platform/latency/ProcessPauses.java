@@ -44,10 +44,10 @@ public final class ProcessPauses {
   public record Lateness(long meanNanos, long longestNanos) {}
 
   private record Tick(
-      long fromNanos, long toNanos, long lateNanos, long gcTotalNanos, Within pauses) {
+      long fromNanos, long toNanos, long lateNanos, long gcTotalNanos, Within pauses, int span) {
     /** The ticks that a pause has swallowed are skipped. */
     long nextDueNanos() {
-      return toNanos + TICK_NANOS - lateNanos % TICK_NANOS;
+      return toNanos + span * TICK_NANOS - lateNanos % TICK_NANOS;
     }
   }
 
@@ -98,24 +98,33 @@ public final class ProcessPauses {
   /** The timer has fired. Returns when it is due next. */
   @CanIgnoreReturnValue
   public long ticked(long nowNanos) {
+    return ticked(nowNanos, 1);
+  }
+
+  /**
+   * For a node that has no calls which a pause could hold up.
+   *
+   * @param span the periods until the next tick
+   */
+  public long ticked(long nowNanos, int span) {
     long count = ticks;
     Tick last = at(count - 1);
     Tick tick =
         last == null
-            ? new Tick(nowNanos, nowNanos, 0, gcNanos(nowNanos), NONE)
-            : after(last, nowNanos);
+            ? new Tick(nowNanos, nowNanos, 0, gcNanos(nowNanos), NONE, span)
+            : after(last, nowNanos, span);
     ring.set((int) (count % TICKS), tick);
     ticks = count + 1;
     return tick.nextDueNanos();
   }
 
-  private Tick after(Tick last, long nowNanos) {
+  private Tick after(Tick last, long nowNanos, int span) {
     long gcTotal = gcNanos(nowNanos);
     long gc = gcTotal - last.gcTotalNanos;
     long late = Math.max(0, nowNanos - last.nextDueNanos());
     long wait = late - gc < PUNCTUAL_NANOS ? 0 : late - gc;
     long cpu = wait == 0 ? 0 : Math.min(nowNanos - last.toNanos - gc, WAKEUPS * wait);
-    return new Tick(last.toNanos, nowNanos, late, gcTotal, new Within(cpu, gc, wait, gc));
+    return new Tick(last.toNanos, nowNanos, late, gcTotal, new Within(cpu, gc, wait, gc), span);
   }
 
   private @Nullable Tick at(long tick) {
@@ -128,7 +137,7 @@ public final class ProcessPauses {
     Tick tick = at(count - 1);
     Within sum = NONE;
     if (tick != null && nowNanos - tick.nextDueNanos() >= PUNCTUAL_NANOS) {
-      sum = plus(sum, after(tick, nowNanos), fromNanos, toNanos);
+      sum = plus(sum, after(tick, nowNanos, 1), fromNanos, toNanos);
     }
     // The oldest slot may be overwritten meanwhile.
     for (long back = 2; back < TICKS && tick != null && tick.toNanos - fromNanos > 0; back++) {

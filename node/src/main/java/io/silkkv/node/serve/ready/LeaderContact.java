@@ -2,26 +2,19 @@ package io.silkkv.node.serve.ready;
 
 import io.silkkv.node.cluster.map.ReplicaDirectory;
 import io.silkkv.node.cluster.map.ShardMapHolder;
-import io.silkkv.node.platform.control.ControlLoop;
+import io.silkkv.node.cluster.view.ClusterView;
 import io.silkkv.raftsm.replica.LocalGroup;
-import io.silkkv.router.MapChanges;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.GetShardMapRequest;
-import io.silkkv.v1.GetShardMapResponse;
-import io.silkkv.v1.ShardLeader;
+import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.NodeStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Whether this node reaches a leader. One of any group is enough, so the outage of a group makes no
@@ -34,17 +27,15 @@ import org.jspecify.annotations.Nullable;
  *       that it does not hear. This is the proof of a node without votes.
  * </ul>
  *
- * <p>A node that has a proof asks one peer once a second. Groups without shards do not count. Time
- * is counted in ticks, so a pause of the process is no loss of contact. Works on the control loop's
- * thread; any thread may ask for the results.
+ * <p>It reads the {@link ClusterView}, and lets that watch all nodes while it has no proof. Groups
+ * without shards do not count. Time is counted in the view's rounds, so a pause of the process is
+ * no loss of contact. Works on the view's thread; any thread may ask for the results.
  */
 public final class LeaderContact {
-  /** How long a peer may take to answer. An overloaded one is slow, but not cut off. */
-  public static final long ANSWER_SECONDS = 4;
+  private static final Duration TICK = ClusterView.ROUND;
 
-  static final Duration TICK = Duration.ofMillis(200);
-
-  private static final long SECOND = Duration.ofSeconds(1).dividedBy(TICK);
+  /** A proof that is missing for so many ticks is looked for at all nodes. */
+  private static final int SEARCH_TICKS = 2;
 
   /** Short election timeouts do not make a peer answer sooner. */
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);
@@ -54,8 +45,7 @@ public final class LeaderContact {
   private final String peerId;
   private final ShardMapHolder maps;
   private final ReplicaDirectory replicas;
-  private final BiFunction<String, GetShardMapRequest, CompletableFuture<GetShardMapResponse>> ask;
-  private final ControlLoop loop;
+  private final ClusterView view;
 
   /** Ticks that outlast an election with a split vote. */
   private final long timeout;
@@ -65,15 +55,15 @@ public final class LeaderContact {
   /** By group: the ticks in which this voter knew no leader of it, but had contact with another. */
   private volatile Map<Long, Long> leaderless = Map.of();
 
-  // Below: confined to the loop's thread. Nodes are named by their ids, and times are ticks.
-  private final Set<String> asking = new HashSet<>();
-  private final Set<String> silent = new TreeSet<>();
+  // Below: confined to the view's thread. Nodes are named by their ids, and times are ticks.
   private long now;
   private long provedAt;
-  private long askedAllAt;
 
-  /** The node whose answer alone was the last proof. */
-  private @Nullable String prover;
+  /** When it last saw a proof, which may have been older. */
+  private long foundAt;
+
+  /** The node whose status was the last proof; empty for this one, and during a search. */
+  private String prover = "";
 
   /** The last leader that answered, but that this node as its voter did not follow. */
   private String unheard = "";
@@ -81,22 +71,18 @@ public final class LeaderContact {
   private long unheardAt;
 
   /**
-   * @param ask calls {@code GetShardMap} at a node, with a deadline. An event loop answers that,
-   *     however busy the node's other threads and its disks are
    * @param electionTimeout the longest
    */
   public LeaderContact(
       String peerId,
       ShardMapHolder maps,
       ReplicaDirectory replicas,
-      BiFunction<String, GetShardMapRequest, CompletableFuture<GetShardMapResponse>> ask,
-      Duration electionTimeout,
-      ControlLoop loop) {
+      ClusterView view,
+      Duration electionTimeout) {
     this.peerId = peerId;
     this.maps = maps;
     this.replicas = replicas;
-    this.ask = ask;
-    this.loop = loop;
+    this.view = view;
     this.timeout =
         Math.max(MIN_TIMEOUT.dividedBy(TICK), electionTimeout.multipliedBy(3).dividedBy(TICK));
     // A node starts without contact.
@@ -106,11 +92,6 @@ public final class LeaderContact {
   /** Why the node has had no contact for longer than an election takes; else empty. */
   String problem() {
     return problem;
-  }
-
-  /** Whether the node has had no contact for longer than an election takes, or none yet. */
-  public boolean isLost() {
-    return !problem.isEmpty();
   }
 
   /** For how long this voter has known no leader of a group; zero while an election explains it. */
@@ -126,15 +107,16 @@ public final class LeaderContact {
     return leaderless.getOrDefault(group, 0L) >= 3 * timeout;
   }
 
-  void tick() {
+  /** After each round of the view. */
+  public void tick() {
     now++;
-    ShardMap map = maps.map();
-    if (replicas.groups().stream()
-        .anyMatch(group -> group.leads() && !isEmpty(map, group.number()))) {
-      proved(null);
-    } else if (maps.confirmed() && now - provedAt >= SECOND) {
-      worthAsking(map).forEach(node -> ask(map, node));
+    look();
+    if (now - foundAt >= SEARCH_TICKS) {
+      prover = "";
+      view.alsoWatch(_ -> true);
     }
+
+    ShardMap map = maps.map();
     boolean inContact = now - provedAt < timeout;
     Map<Long, Long> counted = new HashMap<>();
     for (LocalGroup group : replicas.groups()) {
@@ -149,79 +131,77 @@ public final class LeaderContact {
     }
   }
 
-  private List<NodeInfo> worthAsking(ShardMap map) {
-    NodeInfo last = prover == null ? null : map.findNode(prover);
-    if (last != null && now - provedAt < 2 * SECOND) {
-      return List.of(last);
+  /** Looks for a proof. Also between two ticks, when the view has changed. */
+  public void look() {
+    ShardMap map = maps.map();
+    if (replicas.groups().stream()
+        .anyMatch(group -> group.leads() && !isEmpty(map, group.number()))) {
+      proved("", 0);
+      return;
     }
-    Set<String> peers = new HashSet<>();
-    for (LocalGroup group : replicas.groups()) {
-      String leader = group.leaderPeerId();
-      if (leader != null) {
-        peers.add(leader);
+
+    boolean voter = map.groups().stream().anyMatch(group -> votes(map, group.number()));
+    String stranger = "";
+    for (String nodeId : candidates()) {
+      NodeStatus node = view.statuses().get(nodeId);
+      List<Long> led = node == null ? List.of() : ledBy(map, node);
+      if (node == null || led.isEmpty()) {
+        continue;
+      }
+      if (!voter || led.stream().anyMatch(group -> follows(node.getPeerId(), group))) {
+        proved(nodeId, view.roundsSinceAnswer(nodeId));
+        return;
+      } else if (led.stream().anyMatch(group -> votes(map, group))) {
+        unheard = nodeId;
+        unheardAt = now;
+      } else if (stranger.isEmpty()) {
+        stranger = nodeId;
       }
     }
-    if (now - askedAllAt >= SECOND) {
-      askedAllAt = now;
-      map.groups().forEach(group -> group.replicas().forEach(each -> peers.add(each.peerId())));
-    }
-    peers.remove(peerId);
-    return map.nodes().stream().filter(node -> peers.contains(node.peerId())).toList();
-  }
-
-  private void ask(ShardMap map, NodeInfo node) {
-    if (asking.add(node.nodeId())) {
-      var _ =
-          ask.apply(node.nodeId(), MapChanges.request(map).build())
-              .whenCompleteAsync((answer, failure) -> heard(node, answer), loop::execute);
+    if (!stranger.isEmpty() && now - unheardAt >= timeout) {
+      proved(stranger, view.roundsSinceAnswer(stranger));
     }
   }
 
-  private void heard(NodeInfo node, @Nullable GetShardMapResponse answer) {
-    String nodeId = node.nodeId();
-    asking.remove(nodeId);
-    if (answer == null) {
-      silent.add(nodeId);
-      return;
+  /** The last prover comes first, so that the view goes on watching the same nodes. */
+  private List<String> candidates() {
+    List<String> nodeIds = new ArrayList<>(view.watched());
+    if (nodeIds.remove(prover)) {
+      nodeIds.addFirst(prover);
     }
-    silent.remove(nodeId);
-    ShardMap map = maps.map();
-    // Only a leader's own answer counts: others may name one that is gone.
-    List<Long> led =
-        answer.getLeadersList().stream()
-            .filter(leader -> leader.getNodeId().equals(nodeId))
-            .map(ShardLeader::getGroup)
-            .filter(group -> !isEmpty(map, group))
-            .toList();
-    if (led.isEmpty()) {
-      return;
-    }
-    if (map.groups().stream().noneMatch(group -> votes(map, group.number()))
-        || led.stream().anyMatch(group -> follows(node, group))) {
-      proved(nodeId);
-    } else if (led.stream().anyMatch(group -> votes(map, group))) {
-      unheard = nodeId;
-      unheardAt = now;
-    } else if (now - unheardAt >= timeout) {
-      proved(null);
-    }
+    return nodeIds;
   }
 
-  private void proved(@Nullable String by) {
-    provedAt = now;
+  /** Only a leader's own word counts: others may name one that is gone. */
+  private static List<Long> ledBy(ShardMap map, NodeStatus node) {
+    return node.getGroupsList().stream()
+        .filter(group -> group.getRole().equals("LEADER") && !isEmpty(map, group.getNumber()))
+        .map(GroupStatus::getNumber)
+        .toList();
+  }
+
+  /**
+   * @param age of the last answer on the prover's client port
+   */
+  private void proved(String by, int age) {
+    if (!by.equals(prover) || now - foundAt >= SEARCH_TICKS) {
+      view.alsoWatch(by::equals);
+    }
     prover = by;
-    silent.clear();
+    foundAt = now;
+    provedAt = Math.max(provedAt, now - age);
     problem = "";
   }
 
   private String cause(ShardMap map) {
-    silent.removeIf(nodeId -> map.findNode(nodeId) == null);
+    List<String> silent =
+        view.watched().stream().filter(node -> !view.statuses().containsKey(node)).toList();
     if (now - unheardAt < timeout) {
       return "; " + unheard + " leads and answers, but is not heard on the Raft port";
     }
     for (NodeInfo node : map.nodes()) {
       if (silent.contains(node.nodeId())
-          && map.groups().stream().anyMatch(group -> follows(node, group.number()))) {
+          && map.groups().stream().anyMatch(group -> follows(node.peerId(), group.number()))) {
         return "; " + node.nodeId() + " leads, but gives no answer on the client port";
       }
     }
@@ -233,9 +213,9 @@ public final class LeaderContact {
         + (silent.size() > MAX_NAMES ? " and others" : "");
   }
 
-  private boolean follows(NodeInfo leader, long number) {
+  private boolean follows(String leaderPeerId, long number) {
     LocalGroup group = replicas.group(number);
-    return group != null && leader.peerId().equals(group.leaderPeerId());
+    return group != null && leaderPeerId.equals(group.leaderPeerId());
   }
 
   /** A replica that is leaving hears no leader once it is out, which the map says only later. */

@@ -23,7 +23,7 @@ public final class Readiness {
   private final String peerId;
   private final ShardMapHolder maps;
   private final CatchUp catchUp;
-  private final LeaderContact contact;
+
   private final NodeState state;
 
   /** As of the last step; confined to the loop's thread. */
@@ -34,22 +34,23 @@ public final class Readiness {
     this.peerId = peerId;
     this.maps = maps;
     this.catchUp = catchUp;
-    this.contact = contact;
+
     this.state = state;
     state.require("contact", "reaches a leader", contact::problem);
   }
 
   /**
    * @param poll gets the state's health, and tells it to those who watch
+   * @param whenChanged runs when the node has become ready, or has ceased to be
    */
-  public void start(ControlLoop loop, Supplier<HealthReport> poll) {
+  public void start(ControlLoop loop, Supplier<HealthReport> poll, Runnable whenChanged) {
     // Goes on for replicas that come later.
     loop.blocking("catch-up", PERIOD, catchUp::isDue, catchUp::poll);
-    loop.every("leader contact", LeaderContact.TICK, contact::tick);
-    loop.every("readiness", PERIOD, () -> step(poll.get()));
+
+    loop.every("readiness", PERIOD, () -> step(poll.get(), whenChanged));
   }
 
-  private void step(HealthReport health) {
+  private void step(HealthReport health, Runnable whenChanged) {
     if (health.ready() && !ready.isDone()) {
       catchUp.started();
       ready.complete(null);
@@ -59,7 +60,10 @@ public final class Readiness {
     } else if (!health.ready() && wasReady && !state.isStopping()) {
       LOG.warn("cannot serve: {}", String.join("; ", health.problems()));
     }
-    wasReady = health.ready();
+    if (wasReady != health.ready()) {
+      wasReady = health.ready();
+      whenChanged.run();
+    }
     if (maps.map().hasForgotten(peerId)) {
       forgotten.complete(null);
     }

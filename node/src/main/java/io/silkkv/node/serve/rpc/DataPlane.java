@@ -64,6 +64,7 @@ import io.silkkv.raftsm.replica.LocalGroup;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
@@ -160,7 +161,7 @@ public final class DataPlane implements AutoCloseable {
     this.nanoTime = loop.nanoTime();
     Platform platform = loop.platform();
     this.timer = platform.timer("silkkv-call-timer");
-    Foreground foreground = new Foreground(nanoTime.getAsLong());
+    Foreground foreground = new Foreground(nanoTime.getAsLong(), loop.rest());
     this.counters = counters(options, platform, maps);
     this.meta = new MetaStore(replicas, this::readMeta);
     PeerClient peers = new PeerClient(channels);
@@ -326,7 +327,11 @@ public final class DataPlane implements AutoCloseable {
           background.foreground().tick(nanoTime.getAsLong());
           overload().tick(nanoTime.getAsLong());
         };
-    new PeriodicTask("expiring calls and views", sweep).repeat(timer, this::sweepMillis);
+    loop.rest()
+        .repeat(
+            timer,
+            new PeriodicTask("expiring calls and views", sweep),
+            () -> loop.rest().isResting() ? Rest.TICK : Duration.ofMillis(sweepMillis()));
   }
 
   /** Under overload the queues shed calls before their deadlines, and each sweep is long. */

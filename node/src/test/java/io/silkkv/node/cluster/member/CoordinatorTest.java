@@ -19,11 +19,14 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SplitPoints;
+import io.silkkv.v1.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -39,6 +42,7 @@ class CoordinatorTest {
   private final FakeShard meta = new FakeShard(ShardMap.META_SHARD_ID);
   private final AtomicLong clock = new AtomicLong();
   private final FakePeers cluster = new FakePeers();
+  private Map<String, NodeStatus> reported = Map.of();
   private ShardMapHolder maps;
   private MapWriter writer;
   private Coordinator coordinator;
@@ -77,10 +81,11 @@ class CoordinatorTest {
         new Placer(
             (node, what) -> CompletableFuture.completedFuture(Optional.empty()),
             new Journal((kind, shardId, details) -> {}, InstantSource.fixed(Instant.EPOCH)),
+            _ -> OptionalLong.empty(),
             CALM,
             0,
             clock::get);
-    return new Coordinator(maps, writer, peers, placer, Runnable::run, clock::get);
+    return new Coordinator(maps, writer, peers, () -> reported, placer, Runnable::run, clock::get);
   }
 
   private void round() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.node.cluster.map.FakeReplicas;
 import io.silkkv.node.cluster.map.FakeShard;
-import io.silkkv.node.cluster.map.ShardMapHolder;
 import io.silkkv.node.platform.disk.DiskStatistics;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
@@ -13,9 +12,7 @@ import io.silkkv.v1.NodeStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -38,23 +35,14 @@ class ReplicaDiskSpaceTest {
   /** Free MiB of each node that answers. */
   private final Map<String, Long> free = new HashMap<>(Map.of("n1", 900L, "n2", 900L, "n3", 900L));
 
-  private int asked;
-
-  private final StatusSource peers =
-      node -> {
-        asked++;
-        Long bytes = free.get(node.nodeId());
-        return CompletableFuture.completedFuture(
-            Optional.ofNullable(bytes)
-                .map(found ->
-                    NodeStatus.newBuilder()
-                        .setDisk(
-                            DiskStatus.newBuilder()
-                                .setFreeBytes(found)
-                                .setReservedBytes(100)
-                                .setFull(found < 100))
-                        .build()));
-      };
+  private Map<String, NodeStatus> statuses() {
+    Map<String, NodeStatus> statuses = new HashMap<>();
+    free.forEach((node, mib) -> {
+      var disk = DiskStatus.newBuilder().setFreeBytes(mib).setReservedBytes(100).setFull(mib < 100);
+      statuses.put(node, NodeStatus.newBuilder().setDisk(disk).build());
+    });
+    return statuses;
+  }
 
   private final ReplicaDiskSpace space =
       new ReplicaDiskSpace(
@@ -68,8 +56,7 @@ class ReplicaDiskSpaceTest {
                   false,
                   0,
                   null),
-          peers,
-          new ShardMapHolder(map, false),
+          this::statuses,
           new FakeReplicas().add(shard.on("n1")),
           Runnable::run,
           clock::get);
@@ -77,8 +64,7 @@ class ReplicaDiskSpaceTest {
   private String after(int seconds) {
     clock.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
     space.tick();
-    // Answers count from the next poll on.
-    space.tick();
+
     return space.noSpace(map.byId(SHARD));
   }
 
@@ -142,18 +128,5 @@ class ReplicaDiskSpaceTest {
     free.remove("n3");
     assertThat(after(10)).contains("node n3");
     assertThat(after(11)).isEmpty();
-  }
-
-  @Test
-  void whoLeadsNothingAsksNobody() {
-    shard.leader = "n2";
-    free.put("n3", 5L);
-    assertThat(after(5)).isEmpty();
-    assertThat(asked).isZero();
-    shard.leader = "n1";
-    for (int i = 0; i < 10; i++) {
-      after(1);
-    }
-    assertThat(asked).isBetween(18, 22);
   }
 }

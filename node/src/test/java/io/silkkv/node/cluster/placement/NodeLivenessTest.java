@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,11 @@ class NodeLivenessTest {
             InstantSource.fixed(Instant.EPOCH));
     return nodes.computeIfAbsent(
         id,
-        first -> new NodeLiveness(journal, () -> (millis + 77_000L * id.charAt(0)) * 1_000_000));
+        first ->
+            new NodeLiveness(
+                journal,
+                _ -> OptionalLong.empty(),
+                () -> (millis + 77_000L * id.charAt(0)) * 1_000_000));
   }
 
   private void rounds(int count, String coordinator, long term, String... answering) {

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -65,6 +66,7 @@ class PlacerTest {
                 }
               },
               InstantSource.fixed(Instant.EPOCH)),
+          _ -> OptionalLong.empty(),
           Duration.ofDays(1),
           0,
           () -> now);

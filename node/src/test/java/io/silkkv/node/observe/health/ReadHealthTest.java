@@ -119,7 +119,7 @@ class ReadHealthTest {
       var sample =
           new HealthSample(
               0, 0, 0, 2, HealthSampler.millis(diskProbeNanos), false, reads, load, "", Map.of());
-      report = judge.judge(now, sample, true);
+      report = judge.judge(now, sample);
 
       if (isMarked()) {
         everMarked.add(id);

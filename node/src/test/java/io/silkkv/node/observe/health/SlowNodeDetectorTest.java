@@ -84,8 +84,7 @@ class SlowNodeDetectorTest {
                   ReadTimes.Statistics.NONE,
                   load,
                   hang,
-                  Map.of(1L, new WriteRefusals.State(leads, refused))),
-              true);
+                  Map.of(1L, new WriteRefusals.State(leads, refused))));
     }
 
     void uses(double cpus, double allowed, boolean overloaded) {

@@ -26,7 +26,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * beat    = addressee:name sender:name knownReport:i64 count:i32 vacancy{count}
  * vacancy = group:16 term:i64 lastTerm:i64 lastIndex:i64
  * name    = length:i32 utf8
- * echo    = flags:i8 reportVersion:i64 report     flags: 1 busy, 2 with a report
+ * echo    = flags:i8 wallMillis:i64 reportVersion:i64 report     flags: 1 busy, 2 with a report
  * </pre>
  *
  * @param self this node's peer id
@@ -40,7 +40,7 @@ record PulseService(String self, Function<Beat, Echo> pulse)
       TakeoverCheckCalls.method(SERVICE, "Beat", MethodDescriptor.MethodType.BIDI_STREAMING);
 
   private static final int VACANCY_BYTES = 5 * Long.BYTES;
-  private static final int ECHO_HEADER_BYTES = 1 + Long.BYTES;
+  private static final int ECHO_HEADER_BYTES = 1 + 2 * Long.BYTES;
   private static final int BUSY = 1;
   private static final int REPORT = 2;
 
@@ -83,6 +83,7 @@ record PulseService(String self, Function<Beat, Echo> pulse)
     byte[] report = echo.report();
     return ByteBuffer.allocate(ECHO_HEADER_BYTES + (report == null ? 0 : report.length))
         .put((byte) ((echo.busy() ? BUSY : 0) | (report == null ? 0 : REPORT)))
+        .putLong(echo.wallMillis())
         .putLong(echo.reportVersion())
         .put(report == null ? new byte[0] : report)
         .array();
@@ -93,6 +94,7 @@ record PulseService(String self, Function<Beat, Echo> pulse)
     int flags = in.get();
     return new Echo(
         (flags & BUSY) != 0,
+        in.getLong(),
         in.getLong(),
         (flags & REPORT) == 0
             ? null

@@ -114,7 +114,9 @@ public final class RaftTransport {
     this.leaders = new LeaderWatch(peerId, settings.electionTimeoutMin(), this);
     LeaderCheck.Transport checks =
         (peer, questions) -> {
-          pulse().worked();
+          if (LeaderCheck.areOfClients(questions)) {
+            pulse().worked();
+          }
           return rollCallStreams.ask(peer, questions);
         };
     this.leaderCheck = new LeaderCheck(checks, leaders.timer());

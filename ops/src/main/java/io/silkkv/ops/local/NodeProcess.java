@@ -43,8 +43,11 @@ public final class NodeProcess {
 
   private final String id;
   private final ClusterDirectory directory;
-  private final Launcher launcher;
+
   private final LongSupplier nanoClock;
+
+  @GuardedBy("this")
+  private Launcher launcher;
 
   @GuardedBy("this")
   private Map<String, String> environment = Map.of();
@@ -68,6 +71,11 @@ public final class NodeProcess {
 
   private String name() {
     return id.equals(GATEWAY) ? "the Redis gateway" : "node " + id;
+  }
+
+  /** The build of all processes that are started from now on. */
+  public synchronized void setLauncher(Launcher build) {
+    launcher = build;
   }
 
   /** Variables of all processes that are started from now on, besides this one's own. */

@@ -194,6 +194,23 @@ final class ChaosCommand implements Callable<Integer> {
               + " Needs root, and xfs_io (Debian: xfsprogs).")
   private boolean disks;
 
+  @Option(names = "--tls", description = "Nodes and clients use TLS, with access control.")
+  private boolean tls;
+
+  @Option(
+      names = "--beside",
+      paramLabel = "CHECKOUT",
+      description =
+          "A built checkout of the previous release. It founds the cluster, and some nodes keep"
+              + " running it.")
+  private @Nullable Path beside;
+
+  @Option(
+      names = "--old-nodes",
+      paramLabel = "N",
+      description = "Nodes that keep the release of --beside (default 1).")
+  private @Nullable Integer oldNodes;
+
   @Option(
       names = "--backups",
       description =
@@ -369,9 +386,7 @@ final class ChaosCommand implements Callable<Integer> {
     if (soak && minutes < 30) {
       throw bad("--soak needs --minutes 30 or more, or nothing can be said about growth");
     }
-    if (profile.chosen() != null && image != null) {
-      throw bad("--profile runs processes: leave out --containers");
-    }
+    checkProcesses();
     if (history != null && !transactions) {
       throw bad("--history needs --transactions");
     }
@@ -384,6 +399,19 @@ final class ChaosCommand implements Callable<Integer> {
       throw bad("--dir " + dir + " exists; name a new directory");
     }
     ClusterRequest.checkSettings(settings);
+  }
+
+  private void checkProcesses() {
+    if ((profile.chosen() != null || tls || beside != null) && image != null) {
+      throw bad("--profile, --tls and --beside run processes: leave out --containers");
+    }
+    if (oldNodes != null && (beside == null || oldNodes < 1 || oldNodes >= nodes)) {
+      throw bad("--old-nodes needs --beside, and must be 1 to " + (nodes - 1));
+    }
+    if (beside != null && !Files.isDirectory(beside.resolve("ops/target/dist/lib"))) {
+      throw bad(
+          "--beside must name a built checkout, but " + beside + " has no ops/target/dist/lib");
+    }
   }
 
   private static OpsException bad(String message) {
@@ -420,12 +448,20 @@ final class ChaosCommand implements Callable<Integer> {
           root, new DockerCluster.Options(image, nodes, shards, all), console.nanoClock());
     }
     ClusterRequest wish = ClusterRequest.exactly(nodes, FreePorts.from(FIRST_PORT, PORTS), shards);
-    return ProcessCluster.open(
-        root,
-        cloud == null ? wish : wish.withTls(),
-        new ProcessCluster.Options(
-            all, disks || cloud != null ? DISK_BYTES : 0, Launcher.ofThisProcess(), chosen, cloud),
-        console.nanoClock());
+    Launcher ours = Launcher.ofThisProcess();
+    ProcessCluster cluster =
+        ProcessCluster.open(
+            root,
+            cloud != null || tls ? wish.withTls() : wish,
+            new ProcessCluster.Options(
+                all, disks || cloud != null ? DISK_BYTES : 0, ours, chosen, cloud),
+            console.nanoClock());
+    if (beside != null) {
+      cluster.keepOld(
+          new Launcher(beside.resolve("ops/bin/silkkv").toAbsolutePath(), ours.javaHome()),
+          Objects.requireNonNullElse(oldNodes, 1));
+    }
+    return cluster;
   }
 
   private ChaosPlan plan(ChaosCluster cluster, long chosen) {

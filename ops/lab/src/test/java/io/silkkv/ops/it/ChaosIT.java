@@ -40,12 +40,19 @@ class ChaosIT {
 
   static void run(ChaosCluster cluster, List<String> nemeses, int secondsEach, long seed)
       throws Exception {
+    Duration length = Duration.ofSeconds((long) secondsEach * nemeses.size());
+    run(cluster, nemeses, ChaosPlan.Order.TURNS, length, seed);
+  }
+
+  static void run(
+      ChaosCluster cluster, List<String> nemeses, ChaosPlan.Order order, Duration length, long seed)
+      throws Exception {
     System.out.println("chaos seed " + seed);
     ChaosPlan plan =
         new ChaosPlan(
             Nemeses.named(nemeses, cluster),
-            ChaosPlan.Order.TURNS,
-            Duration.ofSeconds((long) secondsEach * nemeses.size()),
+            order,
+            length,
             Strikes.Pace.upTo(Duration.ofSeconds(5), Duration.ofSeconds(1)),
             ChaosPlan.Load.of(RATE, 12),
             seed,

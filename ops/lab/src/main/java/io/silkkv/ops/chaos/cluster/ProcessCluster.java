@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.cluster;
 
 import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.chaos.stall.ThreadStalls;
 import io.silkkv.ops.environment.ApplicationUser;
 import io.silkkv.ops.environment.CloudProfile;
@@ -56,6 +57,10 @@ public final class ProcessCluster implements ChaosCluster {
 
   private final Hosts hosts;
   private final ThreadStalls stalls;
+  private final Launcher launcher;
+
+  /** Set before the start, and never again. */
+  private volatile int oldNodes;
 
   /**
    * How the processes are made.
@@ -107,6 +112,7 @@ public final class ProcessCluster implements ChaosCluster {
     this.cluster = cluster;
     this.diskBytes = options.diskBytes();
     this.cloud = options.cloud();
+    this.launcher = options.launcher();
     this.hosts = new Hosts(cloud);
     this.settings = new ArrayList<>(options.settings());
     this.settings.add("node.listen-host=" + LoopbackProxy.LISTEN_HOST);
@@ -132,6 +138,15 @@ public final class ProcessCluster implements ChaosCluster {
     this.stalls = new ThreadStalls();
   }
 
+  /**
+   * Before the start: an older build founds the cluster, and stays on the first nodes. The start
+   * upgrades the others.
+   */
+  public void keepOld(Launcher older, int count) {
+    oldNodes = count;
+    cluster.nodes().forEach(node -> node.setLauncher(older));
+  }
+
   private Map<String, Long> pids() {
     Map<String, Long> pids = new LinkedHashMap<>();
     for (NodeProcess node : cluster.nodes()) {
@@ -147,7 +162,8 @@ public final class ProcessCluster implements ChaosCluster {
     return Plural.of(cluster.spec().nodes(), "process", "processes")
         + " on this machine, a TCP proxy between them"
         + (hosts.hasDisks() ? ", each with a disk of its own" : "")
-        + (cloud == null ? "" : " (" + cloud + ")");
+        + (oldNodes == 0 ? "" : ", " + oldNodes + " of an older build")
+        + (cloud != null ? " (" + cloud + ")" : cluster.spec().tls() ? ", with TLS" : "");
   }
 
   @Override
@@ -188,6 +204,20 @@ public final class ProcessCluster implements ChaosCluster {
     if (cloud != null) {
       new ApplicationUser(cluster).add();
     }
+    if (oldNodes > 0) {
+      for (String node : nodes().subList(oldNodes, nodes().size())) {
+        upgrade(node);
+      }
+    }
+  }
+
+  private void upgrade(String node) throws IOException, InterruptedException {
+    if (!stop(node)) {
+      throw new OpsException(ExitCode.FAULT, node + " did not stop cleanly: " + lastWords(node));
+    }
+    cluster.node(node).setLauncher(launcher);
+    begin(node);
+    awaitReady(node, START_LIMIT);
   }
 
   @Override

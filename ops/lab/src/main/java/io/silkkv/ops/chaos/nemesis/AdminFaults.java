@@ -4,6 +4,9 @@ import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.Plural;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.ChangeSettingsRequest;
+import io.silkkv.v1.PlacementGrpc;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,6 +55,38 @@ final class AdminFaults {
       return true;
     } catch (StatusRuntimeException e) {
       // The leader may have changed, or the target may be away: refusing is right then.
+      return false;
+    }
+  }
+
+  /** Lease reads are turned on and off. They stay as the last switch has left them. */
+  static void leaseSwitches(Scene scene) throws InterruptedException {
+    long end = scene.until(3_000, 8_000);
+    int switched = 0;
+    for (boolean on = scene.random().nextBoolean(); scene.now() - end < 0; on = !on) {
+      switched += setLeaseReads(scene, on) ? 1 : 0;
+      // Both within a lease, and after its end.
+      Scene.sleep(TimeUnit.MILLISECONDS.toNanos(100 + scene.random().nextInt(2_000)));
+    }
+    scene.note("lease reads were set " + Plural.of(switched, "time"));
+  }
+
+  private static boolean setLeaseReads(Scene scene, boolean on) {
+    ChangeSettingsRequest request =
+        ChangeSettingsRequest.newBuilder()
+            .putValues("cluster.lease-reads", String.valueOf(on))
+            .setAcceptLosses(true)
+            .build();
+    try {
+      scene
+          .supervisor()
+          .admin()
+          .atLeader(
+              ShardMap.META_SHARD_ID,
+              leader -> PlacementGrpc.newBlockingStub(leader).changeSettings(request));
+      return true;
+    } catch (OpsException e) {
+      // Nobody leads the meta shard now.
       return false;
     }
   }

@@ -48,6 +48,15 @@ public final class Nemeses {
     add("stop", "clean stop of a node", ProcessFaults::stop);
     add("rolling-restart", "clean restart of each node", ProcessFaults::rollingRestart);
     add("pause", "a node, sometimes a majority, stands still", ProcessFaults::pause);
+    add(
+        "brief-pauses",
+        "a leader stands still for about as long as the others wait for it",
+        BriefFaults::pauses);
+    add(
+        "brief-cuts",
+        "a leader's links are cut for about as long, in one direction or both",
+        BriefFaults::cuts,
+        network);
     add("starve", "a node runs a fifth of the time", ProcessFaults::starve);
     add(
         "stalled-threads",
@@ -85,6 +94,7 @@ public final class Nemeses {
         NetworkFaults::lateAnswers,
         delays);
     add("transfers", "leaders move all the time", AdminFaults::transfers);
+    add("lease-switches", "lease reads are turned on and off", AdminFaults::leaseSwitches);
     add("flushes", "memtables are flushed all the time", AdminFaults::flushes);
     add(
         "refusing-leader",

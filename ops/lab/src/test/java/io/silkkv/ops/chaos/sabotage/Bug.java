@@ -21,6 +21,9 @@ enum Bug {
       Bug.ELECTION_MILLIS,
       "linearizability",
       "set and scans"),
+  /** Voters elect another leader at once, while the old one still reads by its lease. */
+  PROMISE_BROKEN(
+      "partition-majority", ChaosPlan.Order.RANDOM, 0, "linearizability", "set and scans"),
   /**
    * Repeated writes are applied again. Where answers are late, clients repeat writes that were
    * applied; after a reset, the first attempt is often still on its way and shares its outcome.
@@ -122,6 +125,9 @@ enum Bug {
    * whole log would heal that.
    */
   List<String> settings() {
+    if (this == PROMISE_BROKEN) {
+      return List.of("cluster.lease-reads=true");
+    }
     if (this == CUT_WITHOUT_HOLD) {
       return List.of("cluster.groups=2");
     }

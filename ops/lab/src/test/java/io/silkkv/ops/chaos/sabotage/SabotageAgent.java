@@ -74,6 +74,10 @@ public final class SabotageAgent {
       case READ_WITHOUT_LEASE ->
           List.of(
               new Change("io.silkkv.raftsm.consensus.ReadGate", named("leadsAlone"), Always.class));
+      case PROMISE_BROKEN ->
+          List.of(
+              new Change(
+                  "io.silkkv.raftsm.consensus.LeaderMonitor", named("promise"), Skipped.class));
       case SESSIONS_LOST ->
           List.of(
               new Change("io.silkkv.raftsm.apply.SessionTable", named("begin"), Forgotten.class),
@@ -212,7 +216,7 @@ public final class SabotageAgent {
     }
   }
 
-  /** The method does nothing. */
+  /** The method does nothing, and returns null. */
   public static final class Skipped {
     private Skipped() {}
 

@@ -52,6 +52,11 @@ class SabotageIT {
   }
 
   @Test
+  void promiseBroken() throws Exception {
+    assertFound(Bug.PROMISE_BROKEN);
+  }
+
+  @Test
   void sessionsLost() throws Exception {
     assertFound(Bug.SESSIONS_LOST);
   }

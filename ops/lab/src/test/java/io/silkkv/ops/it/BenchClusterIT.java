@@ -2,6 +2,7 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.ops.bench.report.Loads;
 import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
@@ -60,6 +61,36 @@ class BenchClusterIT {
   }
 
   @Test
+  void leadersOfOneAndOfFiveGroupsAreLostAndNoCallFails() throws Exception {
+    BenchRun bench = new BenchRun(dir);
+
+    bench.run(
+        "failover",
+        "systems=silkkv,rheakv",
+        "events=transfer,cut-client,freeze,cut-off,stop,kill",
+        "groups=1,5");
+
+    assertThat(bench.report().rows())
+        .filteredOn(row -> row.system().equals("silkkv") && row.op().equals("put"))
+        .hasSize(1 + 2 * 6)
+        .allSatisfy(row -> assertThat(row.statistic(Metric.ERRORS).value()).isZero());
+    assertThat(bench.markdown()).contains("| kill -9 of the leader | 5 |", "RheaKV");
+  }
+
+  @Test
+  void electionsAreCountedUnderEachStrain() throws Exception {
+    BenchRun bench = new BenchRun(dir);
+
+    bench.run("elections", "strains=busy-cpus,overload,loss,distance,flapping", "seconds=12");
+
+    assertThat(bench.report().rows())
+        .hasSize(2 * 5)
+        .allSatisfy(row -> assertThat(row.statistic(Metric.ELECTIONS).isKnown()).isTrue());
+    assertThat(Loads.of(bench.report()).only("silkkv", "flapping").statistic(Metric.ELECTIONS))
+        .isPositive();
+  }
+
+  @Test
   void transactionsKeepTheirSum() throws Exception {
     assertThat(new BenchRun(dir).run("transactions")).contains("transfers across groups");
   }
@@ -80,7 +111,7 @@ class BenchClusterIT {
                 "rate=100");
 
     assertThat(events)
-        .hasSize(16)
+        .hasSize(15)
         .allSatisfy(event -> assertThat(out).contains("  " + event + " took"));
   }
 }

@@ -12,6 +12,7 @@ import io.silkkv.ops.bench.all.Pages;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.MedianRounds;
+import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.scenario.ScenarioFile;
 import java.io.ByteArrayOutputStream;
@@ -47,7 +48,8 @@ class BenchAllCommandTest {
     Files.createDirectories(dir.resolve(ENGINE).getParent());
     Files.writeString(dir.resolve(ENGINE), block("engine"));
     StringBuilder readme = new StringBuilder("before\n");
-    for (String row : List.of("steady-rate", "burst", "lone-puts", "puts", "gets")) {
+    for (String row :
+        List.of("steady-rate", "burst", "killed", "silent", "lone-puts", "puts", "gets")) {
       readme.append("| " + row + " | stale | b | c | d <!-- bench all: " + row + " --> |\n");
     }
     Files.writeString(dir.resolve("README.md"), readme + "after\n");
@@ -164,6 +166,27 @@ class BenchAllCommandTest {
     assertThat(written("README.md"))
         .contains("| burst | 3.0 | – | 2.0 | – <!--")
         .containsPattern("\\| puts \\| 50 \\|.*without a valid run <!--");
+  }
+
+  @Test
+  void theReadmeHasTheMedianOfAKillAndTheWorstOfTheSilentFaults() throws IOException {
+    measured(
+        "failover",
+        fault("silkkv", "kill", 40),
+        fault("silkkv", "kill", 900),
+        fault("silkkv", "kill", 60),
+        fault("silkkv", "freeze", 250),
+        fault("silkkv", "cut-off", 280),
+        fault("silkkv", "stalled-disk", 260),
+        fault("rheakv", "kill", 6_500),
+        fault("etcd", "freeze", 1_500));
+
+    assertThat(written("README.md"))
+        .contains("| killed | 60 | – | over 5,000 | – <!--", "| silent | 280 | – | – | – <!--");
+  }
+
+  private static Measurement fault(String system, String event, double slowestMillis) {
+    return peak(system, event + "-groups1", 1).with(Map.of(Metric.SLOWEST_US, 1e3 * slowestMillis));
   }
 
   @Test

@@ -80,6 +80,13 @@ class LabCommandsTest {
         "bench run slice --set prefill=1KB|prefill is 1000, but must be 32768 to",
         "bench run faults --set events=spilt|did you mean 'split'?",
         "bench run faults --set systems=rheakv|system 'rheakv' is unknown",
+        "bench run failover --set events=kil|did you mean 'kill'?",
+        "bench run failover --set groups=0|groups is 0, but must be 1 to 64",
+        "bench run failover --set events= --set calm-rates=|nothing is left to measure",
+        "bench run elections --set systems=etcd|system 'etcd' is unknown",
+        "chaos --beside /no/such|--beside must name a built checkout",
+        "chaos --old-nodes 2|--old-nodes needs --beside",
+        "chaos --tls --containers|leave out --containers",
         "chaos --shards 2 --groups 3|--groups is 3, but must be 1 to 2",
       })
   void badInputIsNamedAndEndsWithExitCodeTwo(String line, String message) {

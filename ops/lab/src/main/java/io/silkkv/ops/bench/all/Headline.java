@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.all;
 
+import io.silkkv.ops.bench.failover.FailoverTables;
 import io.silkkv.ops.bench.peaks.SliceRates;
 import io.silkkv.ops.bench.report.Loads;
 import io.silkkv.ops.bench.report.ReportJson;
@@ -27,6 +28,8 @@ record Headline(
       List.of(
           slice("steady-rate", SliceRates::highestSteady),
           slice("burst", SliceRates::highestBurst),
+          failover("killed", FailoverTables::killed),
+          failover("silent", FailoverTables::silent),
           rate("lone-puts", "put", 1),
           rate("puts", "put", 64),
           rate("gets", "get", 64));
@@ -39,6 +42,14 @@ record Headline(
         label,
         system -> SilkVariants.isSilkKv(system) ? "slice" : "slice-peers",
         (report, system) -> rate.apply(SliceRates.of(report), system));
+  }
+
+  private static Headline failover(
+      String label, BiFunction<FailoverTables, String, String> slowest) {
+    return new Headline(
+        label,
+        system -> "failover",
+        (report, system) -> slowest.apply(new FailoverTables(report), system));
   }
 
   private static Headline rate(String label, String op, int calls) {

@@ -5,6 +5,8 @@ import io.silkkv.ops.bench.capacity.CapacityPlan;
 import io.silkkv.ops.bench.engine.EnginePlan;
 import io.silkkv.ops.bench.engine.SpeedPlan;
 import io.silkkv.ops.bench.eventful.EventfulPlan;
+import io.silkkv.ops.bench.failover.ElectionPlan;
+import io.silkkv.ops.bench.failover.FailoverPlan;
 import io.silkkv.ops.bench.features.FeaturePlan;
 import io.silkkv.ops.bench.peaks.PeakPlan;
 import io.silkkv.ops.bench.scenario.Benchmark;
@@ -18,27 +20,19 @@ import java.util.function.Function;
 /** The kinds of scenario; a new one is added here. */
 public final class Kinds {
   private static final Map<String, Function<ScenarioFile, Benchmark<?, ?>>> READERS =
-      Map.of(
-          "throughput",
-          ThroughputPlan::read,
-          "capacity",
-          CapacityPlan::read,
-          "peaks",
-          PeakPlan::read,
-          "slice",
-          PeakPlan::read,
-          "overload",
-          PeakPlan::read,
-          "eventful",
-          EventfulPlan::read,
-          "transactions",
-          TransactionSteps::read,
-          "features",
-          FeaturePlan::read,
-          "engine",
-          EnginePlan::read,
-          "speed",
-          SpeedPlan::read);
+      Map.ofEntries(
+          Map.entry("throughput", ThroughputPlan::read),
+          Map.entry("capacity", CapacityPlan::read),
+          Map.entry("peaks", PeakPlan::read),
+          Map.entry("slice", PeakPlan::read),
+          Map.entry("overload", PeakPlan::read),
+          Map.entry("eventful", EventfulPlan::read),
+          Map.entry("transactions", TransactionSteps::read),
+          Map.entry("features", FeaturePlan::read),
+          Map.entry("engine", EnginePlan::read),
+          Map.entry("speed", SpeedPlan::read),
+          Map.entry("failover", FailoverPlan::read),
+          Map.entry("elections", ElectionPlan::read));
 
   private Kinds() {}
 

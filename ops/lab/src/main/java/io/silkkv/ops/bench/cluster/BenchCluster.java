@@ -7,6 +7,7 @@ import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.bench.frame.Worker;
 import io.silkkv.ops.bench.generator.ClusterLoad;
+import io.silkkv.ops.bench.generator.ClusterLoad.ClusterOp;
 import io.silkkv.ops.bench.generator.Drive;
 import io.silkkv.ops.bench.generator.LoadGenerator;
 import io.silkkv.ops.bench.load.Polling;
@@ -31,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A running system with its load generator. For one thread. */
 public final class BenchCluster {
+
+  private static final double LEAD_LIMIT_SECONDS = 60;
+  private static final double LEAD_POLL_SECONDS = 0.1;
+  private static final int WARM_UP_IN_FLIGHT = 64;
 
   private final Testbed testbed;
   private final Bench bench;
@@ -151,6 +156,44 @@ public final class BenchCluster {
   /** The member after the leader. */
   public int follower() throws IOException, InterruptedException {
     return (leader() + 1) % system.members();
+  }
+
+  /**
+   * Makes a member lead all data. One that has just returned may have to catch up first.
+   *
+   * @return false if it did already
+   */
+  @CanIgnoreReturnValue
+  public boolean lead(int member) throws IOException, InterruptedException {
+    long began = bench.nanos();
+    String obstacle = "its leaders did not hand over";
+    for (int attempt = 0; bench.secondsSince(began) < LEAD_LIMIT_SECONDS; attempt++) {
+      try {
+        if (system.leads(member)) {
+          return attempt > 0;
+        }
+        system.transferTo(member);
+      } catch (OpsException refused) {
+        obstacle = String.valueOf(refused.getMessage());
+      }
+      Polling.pause(LEAD_POLL_SECONDS);
+    }
+    throw new OpsException(
+        ExitCode.UNAVAILABLE,
+        "member " + member + " of " + system.name() + " does not lead: " + obstacle);
+  }
+
+  /** Replaces the generator's client by one that remembers no fault. */
+  public void reconnect() throws IOException, InterruptedException {
+    generator.reconnect();
+  }
+
+  /** A JVM gets warm by calls; and code that runs once per batch, by small batches. */
+  public void warmUp(double seconds) throws IOException, InterruptedException {
+    if (seconds > 0) {
+      drive("warm-up", 1, Drive.closed(ClusterOp.MIXED, WARM_UP_IN_FLIGHT, seconds / 2));
+      drive("warm-up", 2, Drive.closed(ClusterOp.MIXED, 2, seconds / 2));
+    }
   }
 
   /** Lets a load run before its event. */

@@ -11,12 +11,6 @@ import java.io.IOException;
 
 /** The faults that every system can suffer. Each is made in one way, whichever scenario has it. */
 public final class Events {
-  /** SIGKILL to the leader, which stays away. */
-  public static final Event KILL_LEADER =
-      cluster -> {
-        int leader = cluster.leader();
-        return () -> cluster.system().kill(leader);
-      };
 
   /** Each member in turn stops and starts. */
   public static final Event ROLLING_RESTART =
@@ -75,6 +69,13 @@ public final class Events {
     Disks disks = cluster.machines().hosts();
     disks.throttle(place(cluster, member), cluster.system().pid(member), SLOW_REQUESTS_PER_SECOND);
     return () -> disks.restoreSpeed(place(cluster, member));
+  }
+
+  /** The member reaches neither clients nor other members. */
+  public static Closeable unplug(BenchCluster cluster, int member) {
+    TcpProxy links = cluster.machines().hosts().network();
+    links.unplug(place(cluster, member));
+    return links::heal;
   }
 
   /** Cuts the link between the member and the clients. */

@@ -99,10 +99,19 @@ public final class Machines {
 
   /** Between the members. Clients pass the proxy too, but without delay. */
   public void setRoundTrip(Duration roundTrip) {
+    setLinks(roundTrip, 0);
+  }
+
+  /** From now on, this share of what members send each other waits for its retransmission. */
+  public void setLoss(double share) {
+    setLinks(Duration.ZERO, share);
+  }
+
+  private void setLinks(Duration roundTrip, double loss) {
     for (String from : system.endpoints()) {
       for (String to : system.endpoints()) {
         if (!from.equals(to)) {
-          hosts.network().slow(from, to, roundTrip.dividedBy(2), Duration.ZERO, 0);
+          hosts.network().slow(from, to, roundTrip.dividedBy(2), Duration.ZERO, loss);
         }
       }
     }

@@ -7,7 +7,7 @@ package io.silkkv.ops.bench.eventful;
 enum ClusterSetup {
   /** For all events that are no faults. */
   PLAIN,
-  STALLED_DISK,
+
   SLOW_DISK,
   SLOW_CPU,
   /** All connections pass a proxy. */

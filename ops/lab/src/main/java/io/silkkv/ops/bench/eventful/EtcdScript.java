@@ -1,7 +1,6 @@
 package io.silkkv.ops.bench.eventful;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Empty;
 import io.grpc.CallOptions;
@@ -9,18 +8,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.silkkv.ops.admin.Credentials;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.system.ClusterSystem;
 import io.silkkv.ops.bench.system.EtcdSystem;
 import io.silkkv.ops.bench.system.PlainChannels;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -45,12 +38,8 @@ final class EtcdScript implements EventScript {
   /** Fewer than a transaction may have. */
   private static final int BATCH_KEYS = 100;
 
-  private static final Gson GSON = new Gson();
-
   private final EventClients clients;
   private final EtcdSystem etcd;
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   EtcdScript(EventClients clients, EtcdSystem etcd) {
     this.clients = clients;
@@ -63,7 +52,9 @@ final class EtcdScript implements EventScript {
     int follower = (leader + 1) % ClusterSystem.MEMBERS;
     return switch (event) {
       case TRANSFER ->
-          () -> call(leader, "maintenance/transfer-leadership", Map.of("targetID", id(follower)));
+          () ->
+              call(
+                  leader, "maintenance/transfer-leadership", Map.of("targetID", etcd.id(follower)));
       case JOIN -> () -> join(leader);
       case DRAIN -> () -> leave(follower);
       case CHECKPOINT -> snapshot(leader, follower);
@@ -84,7 +75,7 @@ final class EtcdScript implements EventScript {
   }
 
   private void leave(int asked) throws InterruptedException {
-    call(asked, "cluster/member/remove", Map.of("ID", id(ClusterSystem.MEMBERS)));
+    call(asked, "cluster/member/remove", Map.of("ID", etcd.id(ClusterSystem.MEMBERS)));
     etcd.kill(ClusterSystem.MEMBERS);
   }
 
@@ -153,13 +144,6 @@ final class EtcdScript implements EventScript {
     return call(member, "maintenance/status", Map.of()).get("raftAppliedIndex").getAsLong();
   }
 
-  private String id(int member) {
-    return call(member, "maintenance/status", Map.of())
-        .getAsJsonObject("header")
-        .get("member_id")
-        .getAsString();
-  }
-
   /** The range of the keys that begin with a text, which ends in a slash. */
   private static Map<String, String> prefix(String text) {
     return Map.of("key", bytes(text), "range_end", bytes(text.replace('/', '0')));
@@ -171,20 +155,7 @@ final class EtcdScript implements EventScript {
 
   @CanIgnoreReturnValue
   private JsonObject call(int member, String method, Map<String, ?> request) {
-    HttpResponse<String> response =
-        http.sendAsync(
-                HttpRequest.newBuilder(
-                        URI.create("http://" + etcd.client(member) + "/v3/" + method))
-                    .timeout(Duration.ofSeconds((long) LIMIT_SECONDS))
-                    .POST(HttpRequest.BodyPublishers.ofString(GSON.toJson(request)))
-                    .build(),
-                HttpResponse.BodyHandlers.ofString())
-            .join();
-    if (response.statusCode() != 200) {
-      throw new OpsException(
-          ExitCode.UNAVAILABLE, "etcd refused " + method + ": " + response.body());
-    }
-    return GSON.fromJson(response.body(), JsonObject.class);
+    return etcd.call(member, method, request, Duration.ofSeconds((long) LIMIT_SECONDS));
   }
 
   @Override

@@ -56,14 +56,6 @@ final class EventClients {
     return live.leader();
   }
 
-  /** A JVM gets warm by calls; and code that runs once per batch, by small batches. */
-  void warmUp(double seconds) throws IOException, InterruptedException {
-    if (seconds > 0) {
-      live.drive("warm-up", 1, Drive.closed(ClusterOp.MIXED, GREEDY_IN_FLIGHT, seconds / 2));
-      live.drive("warm-up", 2, Drive.closed(ClusterOp.MIXED, 2, seconds / 2));
-    }
-  }
-
   /**
    * Freezes a member, and puts until the log no longer has what it lacks. Returns what lets it go
    * on.

@@ -55,7 +55,7 @@ final class EventCluster implements EventRunner.Cluster {
   }
 
   void warmUp(ClusterSetup setup) throws IOException, InterruptedException {
-    clients.warmUp(plan.warmUpSeconds());
+    live.warmUp(plan.warmUpSeconds());
     if (setup == ClusterSetup.PLAIN) {
       Quiescence.await(live.system());
     }
@@ -88,9 +88,9 @@ final class EventCluster implements EventRunner.Cluster {
     measured.load().firstErrors().forEach(error -> bench.note("  FAILED %s", error));
     sample.invalid().forEach(reason -> bench.note("  INVALID: %s", reason));
     if (kind == EventKind.RESTART) {
-      clients.warmUp(plan.warmUpSeconds() / 2);
+      live.warmUp(plan.warmUpSeconds() / 2);
     }
-    if (!kind.isFault() && kind != EventKind.KILL) {
+    if (!kind.isFault()) {
       Quiescence.await(live.system());
     }
     return sample;
@@ -101,16 +101,16 @@ final class EventCluster implements EventRunner.Cluster {
     return switch (kind) {
       case CALM -> cluster -> () -> {};
       case RESTART -> Events.ROLLING_RESTART;
-      case KILL -> Events.KILL_LEADER;
+
       case BACKLOG -> cluster -> clients.backlog();
       case NEIGHBOUR -> cluster -> clients.neighbour(cluster.system().name());
       case BACKGROUND -> cluster -> clients.neighbour(SilkVariants.BACKGROUND);
-      case STALLED_DISK -> Events.held(Events::stallDisk, true, seconds);
+
       case SLOW_DISK, SLOW_DISK_FOLLOWER ->
           Events.held(Events::throttleDisk, kind == EventKind.SLOW_DISK, seconds);
       case SLOW_CPU, SLOW_CPU_FOLLOWER ->
           Events.held(Events::starve, kind == EventKind.SLOW_CPU, seconds);
-      case CUT_CLIENT -> Events.held(Events::cutClients, true, seconds);
+
       case CUT_LINK -> Events.held(Events::cutLink, true, seconds);
       default -> cluster -> script.prepare(kind);
     };

@@ -37,18 +37,13 @@ public enum EventKind {
   NEIGHBOUR,
   /** A greedy client that has asked to stay in the background. */
   BACKGROUND,
-  /** SIGKILL to the leader. */
-  KILL,
-  /** The leader's disk takes no writes. This event and those below are the faults. */
-  STALLED_DISK(ClusterSetup.STALLED_DISK),
-  /** The leader's disk takes ten requests a second. */
+  /** The leader's disk takes ten requests a second. This event and those below are the faults. */
   SLOW_DISK(ClusterSetup.SLOW_DISK),
   SLOW_DISK_FOLLOWER(ClusterSetup.SLOW_DISK),
   /** The leader runs for a fifth of the time. */
   SLOW_CPU(ClusterSetup.SLOW_CPU),
   SLOW_CPU_FOLLOWER(ClusterSetup.SLOW_CPU),
-  /** Only the link between the client and the leader is cut. */
-  CUT_CLIENT(ClusterSetup.CUT_LINKS),
+
   /** Only the link between the leader and one follower is cut. */
   CUT_LINK(ClusterSetup.CUT_LINKS);
 
@@ -88,7 +83,7 @@ public enum EventKind {
 
   /** Whether it may leave damage that only a heavier load than the steady one would show. */
   boolean spoilsCluster() {
-    return this == RANGE_DELETE || this == KILL;
+    return this == RANGE_DELETE;
   }
 
   /** Those named, those that they build on, and {@link #CALM} unless all are faults. */
@@ -114,13 +109,12 @@ public enum EventKind {
       case RANGE_DELETE -> "range delete";
       case NEIGHBOUR -> "a greedy neighbour";
       case BACKGROUND -> "a greedy background client";
-      case KILL -> "kill -9 of the leader";
-      case STALLED_DISK -> "the leader's disk stalls";
+
       case SLOW_DISK -> "the leader's disk is slow";
       case SLOW_DISK_FOLLOWER -> "a follower's disk is slow";
       case SLOW_CPU -> "the leader lacks CPU";
       case SLOW_CPU_FOLLOWER -> "a follower lacks CPU";
-      case CUT_CLIENT -> "the client cannot reach the leader";
+
       case CUT_LINK -> "a follower cannot reach the leader";
       case SPLIT, MERGE, HANDOVER, DRAIN, BACKUP, INGEST -> optionName();
     };

@@ -117,7 +117,7 @@ public record EventfulPlan(
     Hardware hardware =
         switch (setup) {
           case PLAIN, SLOW_CPU -> Hardware.PLAIN;
-          case STALLED_DISK, SLOW_DISK -> Hardware.PLAIN.with(Hardware.Devices.ample(load));
+          case SLOW_DISK -> Hardware.PLAIN.with(Hardware.Devices.ample(load));
           case CUT_LINKS -> Hardware.PLAIN.behindProxy(Duration.ZERO);
         };
     // With a second group, the follower of a fault might lead that one.

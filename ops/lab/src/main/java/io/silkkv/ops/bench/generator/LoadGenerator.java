@@ -61,6 +61,9 @@ public final class LoadGenerator {
     /** Waits for the end of the load. */
     LoadResult end() throws IOException, InterruptedException;
 
+    /** Replaces the client by one that remembers no fault. */
+    void reconnect() throws IOException, InterruptedException;
+
     /** From now on so many separate clients take turns. */
     void useClients(int count) throws IOException, InterruptedException;
 
@@ -76,9 +79,11 @@ public final class LoadGenerator {
   private final WorkerLoop.Parent parent;
   private final String system;
   private final List<String> endpoints;
-  private final ClusterTarget target;
+  private final String keyPrefix;
   private final ClusterLoad load;
   private final Oracle oracle;
+
+  private ClusterTarget target;
 
   /** Takes the load: {@link #target}, its batches, or a group of clients that includes it. */
   private AsyncLoadTarget clients;
@@ -102,9 +107,13 @@ public final class LoadGenerator {
     this.oracle = oracle(client.keyPrefix(), load);
     this.system = client.system();
     this.endpoints = endpoints;
+    this.keyPrefix = client.keyPrefix();
     this.target = connect();
-    this.clients =
-        load.batch() == 1 ? target : new BatchingTarget(target, client.keyPrefix(), load);
+    this.clients = batching(target);
+  }
+
+  private AsyncLoadTarget batching(ClusterTarget client) {
+    return load.batch() == 1 ? client : new BatchingTarget(client, keyPrefix, load);
   }
 
   private ClusterTarget connect() throws IOException, InterruptedException {
@@ -160,6 +169,12 @@ public final class LoadGenerator {
     LoadResult result = ending.result.get();
     nextOperation += result.count();
     return result;
+  }
+
+  public void reconnect() throws IOException, InterruptedException {
+    target.close();
+    target = connect();
+    clients = batching(target);
   }
 
   public void useClients(int count) throws IOException, InterruptedException {

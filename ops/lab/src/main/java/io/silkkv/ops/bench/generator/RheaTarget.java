@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * RheaKV through its own client, batching as it does by default. That client asks for a new leader
  * when a server says that it is not the leader, but not when the connection to it broke: without a
- * placement driver it would call a dead server for ever. So this class lets it ask after an error,
- * as an application would have to. Thread-safe.
+ * placement driver it would call a dead server for ever. So this class lets it ask after an error
+ * or a timeout, as an application would have to. Thread-safe.
  */
 final class RheaTarget implements ClusterTarget {
   private final DefaultRheaKVStore store = new DefaultRheaKVStore();
@@ -76,6 +76,7 @@ final class RheaTarget implements ClusterTarget {
     return retries.call(() -> {
       if (sent.getAndSet(true)) {
         resending.run();
+        askForLeaders();
       }
       return request
           .get()

@@ -77,6 +77,10 @@ public enum Metric {
   RECOVERED_PERCENT("recovered_percent", "recovered", Unit.PERCENT, Better.MORE),
   /** How long the event beside the load took. */
   EVENT_S("event_s", "event", Unit.SECONDS, Better.NEITHER),
+  /** The slowest call of any kind beside that event. */
+  SLOWEST_US("slowest_us", "slowest", Unit.MICROS, Better.LESS),
+  /** New terms of all groups during the load. */
+  ELECTIONS("elections", "elections", Unit.COUNT, Better.LESS),
   ERRORS("errors", "errors", Unit.COUNT, Better.LESS),
   /** Operations without an answer when the run ended; then high percentiles are lower bounds. */
   UNANSWERED("unanswered", "no answer", Unit.COUNT, Better.LESS),

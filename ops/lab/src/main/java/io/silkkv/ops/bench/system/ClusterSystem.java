@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.system;
 
 import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Testbed;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.network.LoopbackProxy;
@@ -162,7 +163,7 @@ public interface ClusterSystem extends AutoCloseable {
   }
 
   /** Asks a member to end (SIGTERM), and waits for that. */
-  default void stop(int member) throws InterruptedException {
+  default void stop(int member) throws IOException, InterruptedException {
     ProcessHandle.of(pid(member))
         .ifPresent(process -> {
           process.destroy();
@@ -173,6 +174,24 @@ public interface ClusterSystem extends AutoCloseable {
   /** Starts a stopped member again with its data, and waits until it serves. */
   default void restart(int member) throws IOException, InterruptedException {
     throw new UnsupportedOperationException(name() + " cannot restart");
+  }
+
+  /**
+   * Whether a member leads all data.
+   *
+   * @throws OpsException when it does not answer
+   */
+  default boolean leads(int member) throws IOException, InterruptedException {
+    throw new UnsupportedOperationException(name() + " has no leader");
+  }
+
+  /**
+   * Asks all leaders of data at once to hand over to a member. They may do so later, or not at all.
+   *
+   * @throws OpsException when one refuses
+   */
+  default void transferTo(int member) throws IOException, InterruptedException {
+    throw new UnsupportedOperationException(name() + " has no leader");
   }
 
   /** The members whose process is gone. */

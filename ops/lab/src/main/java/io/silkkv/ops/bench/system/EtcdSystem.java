@@ -1,5 +1,8 @@
 package io.silkkv.ops.bench.system;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Testbed;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -42,6 +46,11 @@ public final class EtcdSystem implements ClusterSystem {
   /** As many as SilkKV reads in a transaction; by default it takes 128. */
   private static final int TRANSACTION_OPS = 10_000;
 
+  private static final Duration LEADER_LIMIT = Duration.ofSeconds(5);
+  private static final Gson GSON = new Gson();
+
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final String name;
   private final Path binary;
   private final int basePort;
@@ -146,8 +155,8 @@ public final class EtcdSystem implements ClusterSystem {
 
   private void awaitHealthy(int index) throws IOException, InterruptedException {
     long deadline = nanoClock.getAsLong() + START_LIMIT.toNanos();
-    HttpClient http = HttpClient.newHttpClient();
-    while (!healthy(http, index)) {
+
+    while (!healthy(index)) {
       if (member(index).waitFor(100, TimeUnit.MILLISECONDS) || nanoClock.getAsLong() > deadline) {
         throw new OpsException(
             ExitCode.UNAVAILABLE, "etcd did not start. " + Worker.endOf(log(index)));
@@ -155,7 +164,7 @@ public final class EtcdSystem implements ClusterSystem {
     }
   }
 
-  private boolean healthy(HttpClient http, int index) throws InterruptedException {
+  private boolean healthy(int index) throws InterruptedException {
     try {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://" + client(index) + "/health"))
@@ -188,6 +197,62 @@ public final class EtcdSystem implements ClusterSystem {
   public void restart(int member) throws IOException, InterruptedException {
     launch(member);
     awaitHealthy(member);
+  }
+
+  @Override
+  public boolean leads(int member) {
+    JsonObject status = status(member);
+    return status.has("leader") && status.get("leader").getAsString().equals(id(status));
+  }
+
+  @Override
+  public void transferTo(int member) {
+    Map<String, String> target = Map.of("targetID", id(member));
+    IntStream.range(0, MEMBERS)
+        .filter(this::leads)
+        .findFirst()
+        .ifPresent(leader -> call(leader, "maintenance/transfer-leadership", target, LEADER_LIMIT));
+  }
+
+  /** etcd's own name for a member. */
+  public String id(int member) {
+    return id(status(member));
+  }
+
+  private static String id(JsonObject status) {
+    return status.getAsJsonObject("header").get("member_id").getAsString();
+  }
+
+  private JsonObject status(int member) {
+    return call(member, "maintenance/status", Map.of(), LEADER_LIMIT);
+  }
+
+  /**
+   * Calls the JSON form of a member's API.
+   *
+   * @throws OpsException when it refuses, or does not answer within the limit
+   */
+  @CanIgnoreReturnValue
+  public JsonObject call(int member, String method, Map<String, ?> request, Duration limit) {
+    HttpResponse<String> response;
+    try {
+      response =
+          http.sendAsync(
+                  HttpRequest.newBuilder(URI.create("http://" + client(member) + "/v3/" + method))
+                      .timeout(limit)
+                      .POST(HttpRequest.BodyPublishers.ofString(GSON.toJson(request)))
+                      .build(),
+                  HttpResponse.BodyHandlers.ofString())
+              .join();
+    } catch (CompletionException e) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE, "etcd did not answer " + method + ": " + e.getCause(), e);
+    }
+    if (response.statusCode() != 200) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE, "etcd refused " + method + ": " + response.body());
+    }
+    return GSON.fromJson(response.body(), JsonObject.class);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.system;
 
+import com.alipay.sofa.jraft.rhea.RegionEngine;
 import com.alipay.sofa.jraft.rhea.client.DefaultRheaKVStore;
 import com.alipay.sofa.jraft.rhea.options.RheaKVStoreOptions;
 import com.alipay.sofa.jraft.rhea.storage.RocksRawKVStore;
@@ -8,6 +9,7 @@ import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.WorkerLoop;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +22,20 @@ import org.rocksdb.RocksDB;
 public final class RheaNode {
   /** The usual {@code bytes_per_sync} of 1 MiB, scaled down for disks a tenth as fast. */
   private static final long SYNC_BYTES = 128 << 10;
+
+  /** The worker as its parent calls it. */
+  public interface Calls {
+    /** Whether it leads all regions. */
+    boolean leads() throws IOException, InterruptedException;
+
+    /** Begins to hand the regions that it leads to the server at this {@code host:port}. */
+    void transferTo(String address) throws IOException, InterruptedException;
+
+    /** Stops the store, as an application does before it ends. */
+    void shutDown() throws IOException, InterruptedException;
+  }
+
+  private final DefaultRheaKVStore store = new DefaultRheaKVStore();
 
   /**
    * @param members host:port of all servers, this one included
@@ -35,7 +51,7 @@ public final class RheaNode {
       String listenHost) {
     System.setProperty(RheaLoopbackRpc.HOST_PROPERTY, listenHost);
     fit(scale);
-    DefaultRheaKVStore store = new DefaultRheaKVStore();
+
     RheaKVStoreOptions options = RheaOptions.server(dir, address, members, splitAt);
     if (!store.init(options)) {
       throw new OpsException(
@@ -47,6 +63,22 @@ public final class RheaNode {
               + "; why is in its log (keep it with --dir)");
     }
     parent.note("RheaKV listens at %s", address);
+  }
+
+  public boolean leads() {
+    return store.getStoreEngine().getAllRegionEngines().stream().allMatch(RegionEngine::isLeader);
+  }
+
+  public void transferTo(String address) {
+    for (RegionEngine region : store.getStoreEngine().getAllRegionEngines()) {
+      if (region.isLeader()) {
+        boolean _ = region.transferLeadershipTo(RheaOptions.endpoint(address));
+      }
+    }
+  }
+
+  public void shutDown() {
+    store.shutdown();
   }
 
   /**

@@ -107,7 +107,7 @@ public final class RheaOptions {
         : Optional.of(splitAt.get(index - 1));
   }
 
-  private static Endpoint endpoint(String address) {
+  static Endpoint endpoint(String address) {
     int colon = address.lastIndexOf(':');
     return new Endpoint(
         address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));

@@ -104,6 +104,34 @@ public final class RheaSystem implements ClusterSystem {
   }
 
   @Override
+  public void stop(int member) throws IOException, InterruptedException {
+    calls(member).shutDown();
+    kill(member);
+  }
+
+  @Override
+  public void restart(int member) throws IOException, InterruptedException {
+    launch(member);
+    member(member).awaitStart();
+  }
+
+  @Override
+  public boolean leads(int member) throws IOException, InterruptedException {
+    return calls(member).leads();
+  }
+
+  @Override
+  public void transferTo(int member) throws IOException, InterruptedException {
+    for (int other = 1; other < MEMBERS; other++) {
+      calls((member + other) % MEMBERS).transferTo(endpoints().get(member));
+    }
+  }
+
+  private RheaNode.Calls calls(int member) throws IOException, InterruptedException {
+    return member(member).as(RheaNode.Calls.class);
+  }
+
+  @Override
   public Map<String, String> facts() {
     return Map.of("version", "jraft-rheakv-core 1.3.15.bugfix");
   }

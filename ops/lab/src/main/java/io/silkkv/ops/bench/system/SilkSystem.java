@@ -1,7 +1,5 @@
 package io.silkkv.ops.bench.system;
 
-import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Bench;
@@ -12,7 +10,6 @@ import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.ops.network.LoopbackProxy;
-import io.silkkv.router.Shard;
 import io.silkkv.router.tls.ClientTls;
 import java.io.IOException;
 import java.net.URI;
@@ -22,11 +19,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -35,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** SilkKV with the settings of {@code silkkv up}, but for those that a variant is about. */
 public final class SilkSystem implements ClusterSystem {
-  private static final Duration LEADER_LIMIT = Duration.ofSeconds(15);
+
   private static final Duration METRICS_LIMIT = Duration.ofSeconds(10);
 
   private final Bench bench;
@@ -43,6 +38,7 @@ public final class SilkSystem implements ClusterSystem {
   private final LocalCluster cluster;
   private final List<String> nodeIds;
   private final HttpClient http;
+  private final SilkLeaders leaders;
   private final Optional<ApplicationUser> user;
   private final String name;
   private final LongSupplier nanoClock;
@@ -88,6 +84,7 @@ public final class SilkSystem implements ClusterSystem {
     HttpClient.Builder builder = HttpClient.newBuilder();
     cluster.credentials().tls().map(ClientTls::sslContext).ifPresent(builder::sslContext);
     this.http = builder.build();
+    this.leaders = new SilkLeaders(cluster);
     this.nodeIds = cluster.spec().nodeIds();
   }
 
@@ -118,7 +115,10 @@ public final class SilkSystem implements ClusterSystem {
     cluster.start(settings, START_LIMIT);
     user.ifPresent(ApplicationUser::add);
     if (cluster.spec().shards() > 1) {
-      spreadLeaders();
+      // With new connections: those to the nodes of an earlier start may wait to be made again.
+      try (SilkLeaders fresh = new SilkLeaders(cluster)) {
+        fresh.spread();
+      }
     }
     if (name.equals(SilkVariants.RESP)) {
       // Without a prefix, keys fall into the same shards as the Java client's.
@@ -143,19 +143,18 @@ public final class SilkSystem implements ClusterSystem {
         .toList();
   }
 
-  /** Group after group to the next member: so each leads its share, as a busy cluster's do. */
-  private void spreadLeaders() {
-    try (AdminClient admin = new AdminClient(endpoints(), LEADER_LIMIT, cluster.credentials())) {
-      ClusterMap map = admin.map();
-      Set<UUID> groups = new HashSet<>();
-      for (Shard shard : map.shards().shards()) {
-        String wanted = nodeIds.get(groups.size() % MEMBERS);
-        @Nullable String leader = map.leaders().get(shard.shardId());
-        if (groups.add(shard.groupId()) && leader != null && !leader.equals(wanted)) {
-          admin.moveLeader(shard.shardId(), wanted);
-        }
-      }
-    }
+  public SilkLeaders leaders() {
+    return leaders;
+  }
+
+  @Override
+  public boolean leads(int member) {
+    return leaders.leadsAllData(member);
+  }
+
+  @Override
+  public void transferTo(int member) throws InterruptedException {
+    leaders.moveDataTo(member);
   }
 
   @Override
@@ -280,6 +279,7 @@ public final class SilkSystem implements ClusterSystem {
 
   @Override
   public void close() throws IOException {
+    leaders.close();
     cluster.close();
   }
 }

@@ -8,20 +8,21 @@ import org.junit.jupiter.api.Test;
 class EventKindTest {
   @Test
   void anEventBringsWhatItBuildsOnAndTheOrderIsFixed() {
-    assertThat(EventKind.chosen(List.of(EventKind.KILL, EventKind.RANGE_DELETE, EventKind.MERGE)))
+    assertThat(
+            EventKind.chosen(List.of(EventKind.NEIGHBOUR, EventKind.RANGE_DELETE, EventKind.MERGE)))
         .containsExactly(
             EventKind.CALM,
             EventKind.SPLIT,
             EventKind.MERGE,
             EventKind.BACKLOG,
             EventKind.RANGE_DELETE,
-            EventKind.KILL);
+            EventKind.NEIGHBOUR);
   }
 
   @Test
   void faultsAloneNeedNoCalmCluster() {
     assertThat(EventKind.chosen(List.of(EventKind.CUT_LINK))).containsExactly(EventKind.CUT_LINK);
-    assertThat(EventKind.chosen(List.of(EventKind.CUT_LINK, EventKind.KILL)))
-        .containsExactly(EventKind.CALM, EventKind.KILL, EventKind.CUT_LINK);
+    assertThat(EventKind.chosen(List.of(EventKind.CUT_LINK, EventKind.NEIGHBOUR)))
+        .containsExactly(EventKind.CALM, EventKind.NEIGHBOUR, EventKind.CUT_LINK);
   }
 }

@@ -77,7 +77,7 @@ class EventRunnerTest {
   void withoutRerunsOneClusterTakesEachEventOnce() throws Exception {
     invalid.add(EventKind.BACKLOG);
     damage.put(EventKind.RANGE_DELETE, 1);
-    assertThat(play(0, EventKind.BACKLOG, EventKind.RANGE_DELETE, EventKind.KILL))
-        .isEqualTo("backlog range-delete kill(damaged)");
+    assertThat(play(0, EventKind.BACKLOG, EventKind.RANGE_DELETE, EventKind.NEIGHBOUR))
+        .isEqualTo("backlog range-delete neighbour(damaged)");
   }
 }

@@ -36,19 +36,19 @@ class EventfulResultTest {
     add("silkkv", "split", 1, 40, 0);
     add("silkkv", "split", 2, 6, 0);
     add("silkkv", "split", 3, 10, 0);
-    add("etcd", "kill", 1, 800, 3);
+    add("etcd", "restart", 1, 800, 3);
     assertThat(result.document().markdown())
         .contains(
             "| split | 40 | 10 (6.0–40) | 400 | 0 | – | – | – | – |",
-            "| kill -9 of the leader | – | – | – | – | 800 | 800 | 8,000 | 3 |");
+            "| rolling restart | – | – | – | – | 800 | 800 | 8,000 | 3 |");
     assertThat(result.document().plots().get(0).svg().split("<circle", -1)).hasSize(1 + 4);
   }
 
   @Test
   void onlyFailuresOfSilkKvFailTheRun() {
-    add("etcd", "kill", 1, 800, 3);
+    add("etcd", "restart", 1, 800, 3);
     assertThat(result.isFlawless()).isTrue();
-    add("silkkv", "kill", 1, 800, 1);
+    add("silkkv", "restart", 1, 800, 1);
     assertThat(result.isFlawless()).isFalse();
   }
 

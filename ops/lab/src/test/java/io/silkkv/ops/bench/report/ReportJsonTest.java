@@ -55,6 +55,8 @@ class ReportJsonTest {
           "unknown_percent",
           "recovered_percent",
           "event_s",
+          "slowest_us",
+          "elections",
           "errors",
           "unanswered",
           "oracle_mismatches",

@@ -20,9 +20,14 @@ import io.silkkv.node.platform.config.ClusterSettings;
 import io.silkkv.node.platform.config.Setting;
 import io.silkkv.node.platform.fault.FaultHandler;
 import io.silkkv.node.serve.rpc.DataPlane;
+import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
+import io.silkkv.v1.GetFiguresRequest;
+import io.silkkv.v1.GetFiguresResponse;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +48,9 @@ final class MemberWiring {
   private final LongSupplier nanoTime;
   private final Migration migration;
 
+  private final Executor surveys;
   final Placer placer;
+  final PlacementService placement;
   final LeaderTransfer successors;
 
   /** Set by {@link #start}. */
@@ -59,15 +66,29 @@ final class MemberWiring {
 
     Journal journal = new Journal(base.events::add, base.loop.platform().wallClock());
     int groups = base.config.get(Setting.CLUSTER_GROUPS);
-    placer =
-        new Placer(
-            base.client::statistics, journal, base.view::heardAt, LEADERS_CALM, groups, nanoTime);
+    placer = new Placer(this::figures, journal, base.view::heardAt, LEADERS_CALM, groups, nanoTime);
     migration = new Migration(maps, data.mapWriter(), faults);
     successors = new LeaderTransfer(maps, base.peers::recent, base.loop);
     base.listener.choose(successors);
+    surveys = base.loop.serialExecutor();
+    placement = placementService();
   }
 
-  PlacementService placementService() {
+  /** Asks one node at a time, and this one without its event loops. */
+  private CompletableFuture<Optional<GetFiguresResponse>> figures(
+      NodeInfo node, GetFiguresRequest what) {
+    return CompletableFuture.completedFuture(what)
+        .thenComposeAsync(
+            request ->
+                node.nodeId().equals(base.nodeId)
+                    ? CompletableFuture.supplyAsync(
+                        () -> Optional.of(placement.figures(request)), surveys)
+                    : base.client.statistics(node, request),
+            base.loop::spread)
+        .exceptionally(_ -> Optional.empty());
+  }
+
+  private PlacementService placementService() {
     var self =
         new PlacementService.Self(
             base.nodeId, base.config.get(Setting.NODE_ZONE), ClusterSettings.givenIn(base.config));

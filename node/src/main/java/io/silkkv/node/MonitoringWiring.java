@@ -146,7 +146,7 @@ final class MonitoringWiring {
         health::isBusy,
         loop.rest()::isResting,
         List.of(
-            _ -> base.view.round(),
+            _ -> base.view.round(loop.rest().isResting()),
             _ -> serving.contact.tick(),
             health::read,
             report::read,

@@ -71,7 +71,7 @@ public final class NodeCore implements AutoCloseable {
     List<BindableService> all = new ArrayList<>(serving.data.services());
     var relay = new AdminRelay(base.nodeId, base.channels::channel);
     all.add(relay.around(monitoring.adminService()));
-    all.add(relay.around(members.placementService()));
+    all.add(relay.around(members.placement));
     all.addAll(List.of(serving.health, serving.watches, serving.watches.historyService()));
     all.addAll(List.of(monitoring.vitals, base.incarnation.service(), serving.grpcHealth));
     all.add(relay.around(serving.access.service()));

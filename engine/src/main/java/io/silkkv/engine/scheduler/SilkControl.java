@@ -43,6 +43,9 @@ final class SilkControl implements AutoCloseable {
   /** Periods between two samples while no internal work runs or is due. */
   private static final int RESTING_PERIODS = 10;
 
+  /** The same while no client calls either. */
+  private static final int IDLE_PERIODS = 50;
+
   private final SilkSettings settings;
   private final IoCounters counters;
   private final VolumeTraffic traffic;
@@ -63,6 +66,9 @@ final class SilkControl implements AutoCloseable {
 
   /** Written by {@link #close}. */
   private volatile boolean closed;
+
+  /** Requests and calls of clients so far; confined to the thread. */
+  private long clientsSeen;
 
   /** Whether the thread takes a long pause; who ends that clears it. */
   private final AtomicBoolean resting = new AtomicBoolean();
@@ -268,9 +274,12 @@ final class SilkControl implements AutoCloseable {
     BandwidthController.Moved before = moved;
     moved = traffic.background();
     boolean rests = moved.equals(before) && needs.due() == 0 && needs.flush() == 0;
+    long clientsBefore = clientsSeen;
+    clientsSeen = clientRequests.sum() + calls.getAsLong();
+    boolean idle = clientsSeen == clientsBefore;
     resting.set(rests);
     long period = TimeUnit.MILLISECONDS.toNanos(options.periodMillis());
-    LockSupport.parkNanos(this, rests ? RESTING_PERIODS * period : period);
+    LockSupport.parkNanos(this, rests ? (idle ? IDLE_PERIODS : RESTING_PERIODS) * period : period);
     resting.set(false);
     // Nobody interrupts this thread but a stopping process.
     return closed || thread.isInterrupted();

@@ -121,6 +121,31 @@ class ReadinessTest extends SettingsFixture {
   }
 
   @Test
+  void aVoterThatReachesNoLeaderOnTheClientPortIsNotReady() {
+    startWatched(3);
+    SimulatedNode victim =
+        cluster.nodes.stream()
+            .filter(node -> !node.equals(leader) && !node.equals(leaderOf(ShardMap.META_SHARD_ID)))
+            .findFirst()
+            .orElseThrow();
+    for (SimulatedNode other : cluster.nodes) {
+      world.cutClientPort(victim.name, other.name);
+    }
+
+    world.run(Duration.ofSeconds(7));
+    assertThat(told.get(victim.name)).containsExactly(SERVING, NOT_SERVING);
+    assertThat(statusOf(victim).getProblemsList())
+        .singleElement()
+        .asString()
+        .contains("no answer on the client port");
+
+    world.mendLinks();
+    world.run(Duration.ofSeconds(10));
+    assertThat(told.get(victim.name)).containsExactly(SERVING, NOT_SERVING, SERVING);
+    assertOnlyTheseChanged(victim.name);
+  }
+
+  @Test
   void noNodeFlapsInATransferAMoveASplitAHandoverAMergeOrAnElection() {
     startWatched(4);
     String follower = leader.name.equals("n2") ? "n3" : "n2";

@@ -9,10 +9,13 @@ import io.silkkv.v1.HealthStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The whole way from a fault to new leaders. The victim is the coordinator. */
 class SlowNodeTest {
@@ -68,12 +71,14 @@ class SlowNodeTest {
     assertThat(verdict(victim).getProbation()).isFalse();
   }
 
-  @Test
-  void leadershipsGoToTheNodeThatReachesBothEndsOfACutLink() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void leadershipsGoToTheNodeThatReachesBothEndsOfACutLink(boolean clientPortsOnly) {
+    BiConsumer<String, String> cut = clientPortsOnly ? world::cutClientPort : world::cut;
     List<SimulatedNode> others =
         cluster.nodes.stream().filter(node -> !node.equals(victim)).toList();
-    world.cut(victim.name, others.get(0).name);
-    world.cut(others.get(0).name, victim.name);
+    cut.accept(victim.name, others.get(0).name);
+    cut.accept(others.get(0).name, victim.name);
 
     world.run(Duration.ofSeconds(20));
     assertThat(verdict(victim).getCutOffFromList()).containsExactly(others.get(0).name);

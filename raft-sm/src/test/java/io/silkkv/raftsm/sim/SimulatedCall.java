@@ -138,7 +138,7 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
   }
 
   private void send(Host from, Host to, Runnable delivery) {
-    if (!broken && !world.send(from, to, delivery)) {
+    if (!broken && (world.isClientPortCut(from, to) || !world.send(from, to, delivery))) {
       hang();
     }
   }

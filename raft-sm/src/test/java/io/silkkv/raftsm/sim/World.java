@@ -154,6 +154,15 @@ public final class World {
     link(from, to + ":raft").cut = true;
   }
 
+  /** Drops only what one machine sends to another in calls to a client port. */
+  public void cutClientPort(String from, String to) {
+    link(from, to + ":client").cut = true;
+  }
+
+  boolean isClientPortCut(Host from, Host to) {
+    return link(from.name(), to.name() + ":client").cut;
+  }
+
   /** Drops the larger messages that one machine sends to another, as a wrong MTU does. */
   public void passOnly(int maxBytes, String from, String to) {
     link(from, to).maxBytes = maxBytes;

@@ -129,9 +129,7 @@ public final class Coordinator {
     if (!pace.isDue(map, known, placer.period(), nanoTime.getAsLong())) {
       return done();
     }
-    if (known.isEmpty()) {
-      return askAndAct(map);
-    }
+
     StatusSource unlessKnown =
         node ->
             known.containsKey(node.nodeId())

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * the {@link ClusterView}.
  */
 final class ClientPort {
-  static final int ROUNDS_PER_PROBE = 4;
+  private static final int ROUNDS_PER_PROBE = 4;
+
+  /** For a port that nothing depends on at present. */
+  private static final int ROUNDS_PER_RARE_PROBE = 5 * ROUNDS_PER_PROBE;
 
   /** After so many rounds without the answer to a probe, the node counts as silent. */
   private static final int PATIENCE_ROUNDS = 4;
@@ -60,7 +63,7 @@ final class ClientPort {
 
   private boolean slow;
   private long answers;
-  private int roundsToProbe;
+  private int rounds;
   private int roundsSinceAnswer;
 
   /** The probes since the last answer. */
@@ -72,7 +75,7 @@ final class ClientPort {
    */
   ClientPort(Calls calls, int turn, Executor thread, LongSupplier nanoTime, Runnable whenChanged) {
     this.calls = calls;
-    this.roundsToProbe = turn % ROUNDS_PER_PROBE;
+    this.rounds = turn;
     this.thread = thread;
     this.nanoTime = nanoTime;
     this.whenChanged = whenChanged;
@@ -82,9 +85,10 @@ final class ClientPort {
    * Ends a round, and begins the next.
    *
    * @param byPulse null unless the pulse brings reports
+   * @param needed whether calls or readiness depend on the port
    * @return null if the node has not been heard in this round
    */
-  @Nullable Heard round(@Nullable Heard byPulse) {
+  @Nullable Heard round(@Nullable Heard byPulse, boolean needed) {
     boolean doubted = byPulse == null || slow || unanswered > 0 || !works;
     Heard heard = doubted ? answer : byPulse;
     answer = null;
@@ -93,8 +97,8 @@ final class ClientPort {
     if (byPulse != null) {
       status = null;
     }
-    roundsToProbe = Math.floorMod(roundsToProbe - 1, ROUNDS_PER_PROBE);
-    if (doubted || roundsToProbe == 0) {
+    rounds = (rounds + 1) % ROUNDS_PER_RARE_PROBE;
+    if (doubted || rounds % (needed ? ROUNDS_PER_PROBE : ROUNDS_PER_RARE_PROBE) == 0) {
       probe();
     }
     return heard;

@@ -181,13 +181,18 @@ public final class ClusterView {
     }
   }
 
-  /** For the thread, twice a second. */
-  public void round() {
+  /**
+   * For the thread, twice a second.
+   *
+   * @param resting whether only the ports of {@link #alsoWatch} are needed
+   */
+  public void round(boolean resting) {
     Sources from = sources();
     choose(from);
     peers.forEach((node, peer) -> {
       Report report = from.reports.of(peer.peerId);
-      peer.heard = peer.port.round(report == null ? null : report.heard());
+      peer.heard =
+          peer.port.round(report == null ? null : report.heard(), !resting || wanted.test(node));
       if (peer.heard != null && !peer.port.owes()) {
         heardAt.put(node, report == null ? nanoTime.getAsLong() : report.echoedAt());
       }

@@ -154,13 +154,17 @@ public final class PlacementService extends PlacementGrpc.PlacementImplBase {
 
   @Override
   public void getFigures(GetFiguresRequest request, StreamObserver<GetFiguresResponse> out) {
-    out.onNext(
-        GetFiguresResponse.newBuilder()
-            .setZone(self.zone)
-            .putAllSettings(self.given.texts())
-            .addAllReplicas(sampler.survey(maps.map(), request))
-            .addAllSightings(placer.liveness().exchange(request.getSightingsList()))
-            .build());
+    out.onNext(figures(request));
     out.onCompleted();
+  }
+
+  /** May wait for the disk. */
+  public GetFiguresResponse figures(GetFiguresRequest request) {
+    return GetFiguresResponse.newBuilder()
+        .setZone(self.zone)
+        .putAllSettings(self.given.texts())
+        .addAllReplicas(sampler.survey(maps.map(), request))
+        .addAllSightings(placer.liveness().exchange(request.getSightingsList()))
+        .build();
   }
 }

@@ -5,7 +5,6 @@ import io.silkkv.node.cluster.leader.LeaderEviction;
 import io.silkkv.node.cluster.view.ClusterView;
 import io.silkkv.node.cluster.view.Heard;
 import io.silkkv.node.observe.sample.NodeSample;
-import io.silkkv.node.observe.sample.NodeSampler;
 import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.GetDelaysRequest;
 import io.silkkv.v1.HealthStatus;
@@ -163,10 +162,10 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     for (String neighbour : compared) {
       Heard heard = view.heard(neighbour);
       if (heard != null) {
-        roundTrips.add(neighbour, heard.roundTripNanos(), true);
+        roundTrips.add(neighbour, heard.roundTripNanos());
         judge.heard(neighbour, heard.delays(), HealthSampler.millis(heard.roundTripNanos()));
       } else if (!view.statuses().containsKey(neighbour)) {
-        roundTrips.add(neighbour, NodeSampler.PERIOD.toNanos(), false);
+        roundTrips.miss(neighbour);
       }
     }
   }

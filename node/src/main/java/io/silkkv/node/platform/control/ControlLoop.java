@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -37,6 +38,10 @@ public final class ControlLoop implements MeterBinder, AutoCloseable {
 
   private static final long RESTING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private static final Duration SLOT = Duration.ofMillis(25);
+  private static final int SLOTS = 16;
+
+  private final AtomicInteger slot = new AtomicInteger();
   private final Platform platform;
   private final Rest rest = new Rest();
   private final ScheduledExecutorService thread;
@@ -129,6 +134,14 @@ public final class ControlLoop implements MeterBinder, AutoCloseable {
   /** Like {@link #execute}, after a delay. */
   public void after(Duration delay, Runnable task) {
     var _ = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Like {@link #execute}, within half a second, and apart from other such tasks. For periodic
+   * calls to several nodes, which would else all work at the same instant.
+   */
+  public void spread(Runnable task) {
+    after(SLOT.multipliedBy(1 + Math.floorMod(slot.getAndIncrement(), SLOTS)), task);
   }
 
   /** See {@link Threads#within}. */

@@ -179,7 +179,9 @@ public final class DataPlane implements AutoCloseable {
     maps.onUpdate(loads::retain);
     maps.onUpdate(map -> retries.wake());
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
-    this.mirror = new CacheMirror(nodeId, maps, replicas, peers::warm);
+    this.mirror =
+        new CacheMirror(
+            nodeId, maps, replicas, (to, keys) -> loop.spread(() -> peers.warm(to, keys)));
     TransactionCalls inner = new TransactionCalls(this::dispatch, channels.threads(), nanoTime);
     this.transactions =
         new Transactions(nodeId, inner, locator::map, replicas, loop, window(options));

@@ -121,6 +121,36 @@ class CoordinatorTest {
     assertThat(dataLeaders()).doesNotHaveDuplicates();
   }
 
+  private void allReport() {
+    reported = StatusSnapshot.take(cluster, maps.map().nodes()).join().statuses();
+  }
+
+  @Test
+  void aCalmClusterIsNotAsked() {
+    for (int i = 0; i < 60; i++) {
+      allReport();
+      round();
+    }
+    allReport();
+    cluster.statusCalls = 0;
+
+    rounds(60);
+
+    assertThat(dataLeaders()).doesNotHaveDuplicates();
+    assertThat(cluster.statusCalls).isZero();
+  }
+
+  @Test
+  void nothingIsDoneByReportsThatAreOutdated() {
+    allReport();
+    cluster.slow.addAll(List.of("n2", "n3"));
+
+    rounds(60);
+
+    assertThat(cluster.statusCalls).as("the reports call for a transfer").isGreaterThan(4);
+    assertThat(cluster.transfers).isEmpty();
+  }
+
   private List<String> dataLeaders() {
     return maps.map().shards().stream().map(shard -> cluster.leaders.get(shard.shardId())).toList();
   }

@@ -1,0 +1,85 @@
+package io.silkkv.node.cluster.view;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.v1.DelayReport;
+import io.silkkv.v1.NodeStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ClientPortTest {
+  private static final Heard BY_PULSE = new Heard(DelayReport.getDefaultInstance(), 1);
+  private static final DelayReport BY_PROBE = DelayReport.newBuilder().setAllowedCpus(2).build();
+  private static final NodeStatus STATUS = NodeStatus.newBuilder().setNodeId("n2").build();
+
+  private final List<CompletableFuture<DelayReport>> probes = new ArrayList<>();
+  private long now;
+  private final ClientPort port =
+      new ClientPort(
+          new ClientPort.Calls(this::probe, () -> completedFuture(Optional.of(STATUS))),
+          0,
+          Runnable::run,
+          () -> now,
+          () -> {});
+
+  private CompletableFuture<DelayReport> probe() {
+    probes.add(new CompletableFuture<>());
+    return probes.getLast();
+  }
+
+  /** Returns what the last one has heard. */
+  private Heard rounds(int count, Heard byPulse, long answerMillis) {
+    Heard heard = null;
+    for (int i = 0; i < count; i++) {
+      heard = port.round(byPulse, true);
+      now += TimeUnit.MILLISECONDS.toNanos(answerMillis);
+      probes.forEach(probe -> probe.complete(BY_PROBE));
+    }
+    return heard;
+  }
+
+  @BeforeEach
+  void hearThePulse() {
+    assertThat(rounds(4, BY_PULSE, 1)).isEqualTo(BY_PULSE);
+    probes.clear();
+  }
+
+  @Test
+  void aWorkingPortIsProbedEveryTwoSeconds() {
+    assertThat(rounds(20, BY_PULSE, 1)).isEqualTo(BY_PULSE);
+    assertThat(probes).hasSize(5);
+    assertThat(port.status()).isNull();
+  }
+
+  @Test
+  void aNodeWithoutReportsIsAskedInEachRound() {
+    assertThat(rounds(20, null, 1).delays()).isEqualTo(BY_PROBE);
+    assertThat(probes).hasSize(20);
+    assertThat(port.status()).isEqualTo(STATUS);
+  }
+
+  @Test
+  void theRoundTripOfASlowPortCounts() {
+    assertThat(rounds(8, BY_PULSE, 300).roundTripNanos()).isEqualTo(300_000_000);
+  }
+
+  @Test
+  void thePulseDoesNotHideASilentPortAndALateFailureNotAMendedOne() {
+    for (int i = 0; i < 8; i++) {
+      var _ = port.round(BY_PULSE, true);
+    }
+    assertThat(port.round(BY_PULSE, true)).isNull();
+    assertThat(port.answers()).isFalse();
+
+    probes.getLast().complete(BY_PROBE);
+    probes.getFirst().completeExceptionally(new IllegalStateException("too late"));
+
+    assertThat(port.answers()).isTrue();
+  }
+}

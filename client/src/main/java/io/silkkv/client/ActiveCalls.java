@@ -138,6 +138,7 @@ final class ActiveCalls implements WriteOrder.Calls {
     if (!active.remove(operation)) {
       return;
     }
+    dropScout(operation);
     if (operation instanceof WriteOperation<?> write) {
       owner.writeEnded(write, mayStillApply(write) ? write.fence() : null);
     }
@@ -163,14 +164,26 @@ final class ActiveCalls implements WriteOrder.Calls {
     }
   }
 
+  /** Gives up a call's scout, if it has one. */
+  void dropScout(Operation<?> operation) {
+    Attempt scout = operation.scout();
+    if (scout != null) {
+      scout.stream().abandon(scout);
+      operation.endScout(scout.isSent());
+    }
+  }
+
   private static boolean mayHaveEffect(Operation<?> operation) {
     return operation.isPartlyApplied() || mayStillApply(operation);
   }
 
   private static boolean mayStillApply(Operation<?> operation) {
-    Attempt attempt = operation.attempt();
     return operation.isWrite()
-        && (operation.maybeApplied() || (attempt != null && attempt.isSent()));
+        && (operation.maybeApplied() || isSent(operation.attempt()) || isSent(operation.scout()));
+  }
+
+  private static boolean isSent(@Nullable Attempt attempt) {
+    return attempt != null && attempt.isSent();
   }
 
   @Override

@@ -20,6 +20,10 @@ final class Attempt {
   private long timeoutNanos;
   private @Nullable String awaitedLeader;
   private boolean fallback;
+  private boolean scouted;
+
+  /** When it was first seen to have a better way; null until then. */
+  private @Nullable Long bypassableSince;
 
   /** The calls in its window when it entered; 0 while it has no place there. */
   private int ahead;
@@ -117,6 +121,32 @@ final class Attempt {
 
   boolean isFallback() {
     return fallback;
+  }
+
+  /** Whether it needs the leader, and went to another node than the believed one. */
+  boolean isAtFollower() {
+    return needsLeader() && !nodeId.equals(awaitedLeader);
+  }
+
+  /** Whether it runs beside its call's attempt; see {@link Scouts}. */
+  boolean isScout() {
+    return operation.scout() == this;
+  }
+
+  void markScouted() {
+    scouted = true;
+  }
+
+  boolean wasScouted() {
+    return scouted;
+  }
+
+  /** It has a better way now. Returns the time since that was first said. */
+  long bypassableNanos(long nowNanos) {
+    if (bypassableSince == null) {
+      bypassableSince = nowNanos;
+    }
+    return nowNanos - bypassableSince;
   }
 
   long timeoutNanos() {

@@ -1,10 +1,16 @@
 package io.silkkv.client;
 
+import io.silkkv.router.ShardMap;
+
 /**
  * Decides when an unanswered attempt is retried. It must tell a busy node from a dead one, since
  * resets, polls and retries would only add to a backlog. A node counts as alive while anything
  * arrives from it. How long the client waits for that, and for each reply, follows from one
  * estimate: the latency of the call's {@link CallWindow}.
+ *
+ * <p>Three limits follow each other. A <em>quiet</em> connection is worth one of the {@link
+ * Scouts}. In <em>doubt</em> the client polls the map, for the calls that no scout has helped. A
+ * <em>silent</em> connection is given up.
  *
  * <p>A call with a short deadline reaches none of these limits. So the time for which the calls
  * before it went unanswered counts too, and a series of short calls acts like one long call.
@@ -12,6 +18,11 @@ package io.silkkv.client;
  * <p>Confined to the I/O thread.
  */
 final class AttemptMonitor {
+  /** After this part of its timeout, and a multiple of the latency, a connection is quiet. */
+  private static final int QUIET_PART = 50;
+
+  private static final int QUIET_LATENCIES = 3;
+
   /** After this part of its timeout, the client doubts that an attempt's leader still leads. */
   private static final int DOUBT_PART = 8;
 
@@ -21,8 +32,10 @@ final class AttemptMonitor {
   /** What to do about an attempt that has no reply yet. */
   enum Verdict {
     WAIT,
-    /** Retry: another node has become the leader, or the leader is within reach again. */
-    DEPOSED,
+    /** Wait, but look for another way: nothing has come over its connection for a moment. */
+    QUIET,
+    /** Retry: the call has a better way by now. */
+    BYPASSED,
     /** Retry: its node answers only other calls. */
     TIMED_OUT,
     /** Retry, and give up the connection: nothing has come over it for a whole timeout. */
@@ -32,12 +45,19 @@ final class AttemptMonitor {
   private final ClientOptions options;
   private final NodeStreams streams;
   private final RouteCache routes;
+  private final NodeSelector nodes;
   private final MapLoader loader;
 
-  AttemptMonitor(ClientOptions options, NodeStreams streams, RouteCache routes, MapLoader loader) {
+  AttemptMonitor(
+      ClientOptions options,
+      NodeStreams streams,
+      RouteCache routes,
+      NodeSelector nodes,
+      MapLoader loader) {
     this.options = options;
     this.streams = streams;
     this.routes = routes;
+    this.nodes = nodes;
     this.loader = loader;
   }
 
@@ -51,13 +71,29 @@ final class AttemptMonitor {
     return operation.isUrgent() ? usual : Math.max(usual, EXTENSION * Math.min(usual, latency));
   }
 
-  /** Call it once per tick for each attempt. */
-  Verdict judge(Attempt attempt, long now) {
+  /** The time without a sign of life after which an open connection is quiet. */
+  long quietNanos(Attempt attempt, long now) {
+    return Math.max(
+        attempt.operation().attemptNanos(options) / QUIET_PART,
+        QUIET_LATENCIES * attempt.window().latencyNanos(now));
+  }
+
+  /** How long a call waits before the client doubts its route. */
+  long doubtNanos(Attempt attempt, long now) {
+    long usual = attempt.operation().attemptNanos(options);
+    return Math.clamp(2 * attempt.window().latencyNanos(now), usual / DOUBT_PART, usual / 2);
+  }
+
+  /**
+   * Call it once per tick for each attempt.
+   *
+   * @param listened false just after a pause of this thread, when replies may wait to be read
+   */
+  Verdict judge(Attempt attempt, long now, boolean listened) {
     Operation<?> operation = attempt.operation();
     long usual = operation.attemptNanos(options);
-    long latency = attempt.window().latencyNanos(now);
     long waited = attempt.waitedNanos(now);
-    long silence = timeoutNanos(operation, latency);
+    long silence = timeoutNanos(operation, attempt.window().latencyNanos(now));
     boolean expired = now - operation.deadlineNanos() >= 0;
     // Only a call that is late or given up resets a connection, which may just have been idle.
     boolean late = expired || waited >= usual / DOUBT_PART || operation.isObsolete();
@@ -77,29 +113,58 @@ final class AttemptMonitor {
         && !streams.heardSince(attempt.stream(), attempt.sinceNanos())) {
       loader.refreshAround(attempt.stream().address(), usual / DOUBT_PART);
     }
+    boolean quiet = listened && operation.wantedNode() == null && isQuiet(attempt, waited, now);
+    if (quiet && (isDeposed(attempt) || isCutOff(attempt))) {
+      return Verdict.BYPASSED;
+    }
     long unserved = Math.max(waited, attempt.window().stalledNanos(now));
     if (unserved >= usual / DOUBT_PART && attempt.needsLeader()) {
-      if (isDeposed(attempt) || canBeBypassed(attempt)) {
-        return Verdict.DEPOSED;
+      if (isDeposed(attempt) || isAtSlowFollower(attempt, now)) {
+        return Verdict.BYPASSED;
       }
-      // At most half a timeout: no election ends sooner.
-      long doubt = Math.max(usual / DOUBT_PART, Math.min(usual / 2, 2 * latency));
+      long doubt = doubtNanos(attempt, now);
       if (unserved >= doubt && !attempt.window().answeredSince(now - doubt)) {
         loader.refreshIfOlderThan(usual / DOUBT_PART);
       }
     }
-    return Verdict.WAIT;
+    return quiet ? Verdict.QUIET : Verdict.WAIT;
   }
 
+  /** A new connection has its handshakes first, which the latency does not show. */
+  private boolean isQuiet(Attempt attempt, long waited, long now) {
+    NodeStream stream = attempt.stream();
+    long limit = stream.isEstablished() ? quietNanos(attempt, now) : 2 * doubtNanos(attempt, now);
+    return (waited >= limit || stream.isSilentSince(now - limit))
+        && !streams.heardSince(stream, now - limit);
+  }
+
+  /** Whether it was sent to a leader that leads no more. */
   private boolean isDeposed(Attempt attempt) {
-    String awaited = attempt.awaitedLeader();
     String leader = routes.leaderOf(attempt.shard());
-    return awaited != null && leader != null && !leader.equals(awaited);
+    return attempt.nodeId().equals(attempt.awaitedLeader())
+        && leader != null
+        && !leader.equals(attempt.nodeId());
   }
 
-  /** Attempts at a slow follower would keep their window full while the leader is idle. */
-  private boolean canBeBypassed(Attempt attempt) {
-    String leader = attempt.isFallback() ? routes.reachableLeader(attempt.shard()) : null;
-    return leader != null && !leader.equals(attempt.nodeId());
+  /** Whether its node has proved unreachable, and another replica has not. */
+  private boolean isCutOff(Attempt attempt) {
+    ShardMap map = routes.map();
+    return map != null
+        && !streams.isUsable(attempt.stream().address())
+        && nodes.besides(map, attempt, 0) != null;
+  }
+
+  /**
+   * Attempts at a slow follower would keep their window full while the leader is idle. A sound one
+   * passes them on as soon as it knows that leader, so it gets the time for that. Else the new
+   * leader would have the backlog of its election twice.
+   */
+  private boolean isAtSlowFollower(Attempt attempt, long now) {
+    String leader = attempt.isAtFollower() ? routes.reachableLeader(attempt.shard()) : null;
+    boolean isBetter =
+        leader != null
+            && !leader.equals(attempt.nodeId())
+            && (attempt.isFallback() || !leader.equals(attempt.awaitedLeader()));
+    return isBetter && attempt.bypassableNanos(now) >= doubtNanos(attempt, now);
   }
 }

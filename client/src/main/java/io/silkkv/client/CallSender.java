@@ -73,6 +73,15 @@ final class CallSender {
     attempt.stream().send(attempt);
   }
 
+  /** Repeats an attempt at another node. The two share a place in their window. */
+  Attempt scout(Attempt quiet, NodeInfo other) {
+    Operation<?> operation = quiet.operation();
+    Attempt scout = attempt(operation, quiet.shard(), other, quiet.window());
+    operation.beginScout(scout);
+    scout.stream().send(scout);
+    return scout;
+  }
+
   private Attempt attempt(Operation<?> operation, Shard shard, NodeInfo node, CallWindow window) {
     ReadMode mode = operation.readMode();
     long now = context.now();

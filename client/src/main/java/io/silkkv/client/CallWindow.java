@@ -41,6 +41,7 @@ final class CallWindow {
   private int limit = Integer.MAX_VALUE;
   private int inFlight;
   private long latencyNanos;
+  private boolean largeReplies;
 
   /** The latency without a queue of this client's making; at most an attempt timeout. */
   private long baseNanos;
@@ -103,6 +104,20 @@ final class CallWindow {
 
   void leave() {
     inFlight--;
+  }
+
+  /** A call was served, whose time says nothing about the queue: it has waited for an election. */
+  void served(long nowNanos) {
+    answeredNanos = nowNanos;
+  }
+
+  void replied(boolean large) {
+    largeReplies = large;
+  }
+
+  /** Whether the last reply was large, which the size of a read does not tell. */
+  boolean hasLargeReplies() {
+    return largeReplies;
   }
 
   void answered(Sample call, long nowNanos) {

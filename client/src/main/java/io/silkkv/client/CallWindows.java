@@ -65,7 +65,7 @@ final class CallWindows {
     return window;
   }
 
-  private static boolean isLarge(Operation<?> operation) {
+  static boolean isLarge(Operation<?> operation) {
     return operation.weight() >= Limits.ALONE_BYTES || operation instanceof ScanPageOperation;
   }
 
@@ -85,10 +85,18 @@ final class CallWindows {
     return false;
   }
 
-  void answered(Attempt attempt) {
+  /**
+   * @param byNewLeader whether another node has served it than the one that was believed to lead
+   */
+  void answered(Attempt attempt, int replyBytes, boolean byNewLeader) {
     if (attempt.isInWindow() && !attempt.operation().isHousekeeping()) {
       long now = nanoTime.getAsLong();
-      attempt.window().answered(attempt.sample(now), now);
+      attempt.window().replied(replyBytes >= Limits.ALONE_BYTES);
+      if (byNewLeader) {
+        attempt.window().served(now);
+      } else {
+        attempt.window().answered(attempt.sample(now), now);
+      }
     }
     leave(attempt);
   }
@@ -136,7 +144,7 @@ final class CallWindows {
   }
 
   /** Frees the place of an attempt, unless that has been done. */
-  private void leave(Attempt attempt) {
+  void leave(Attempt attempt) {
     if (attempt.leaveWindow() && !attempt.window().held().isEmpty() && !releaseScheduled) {
       // Not from here: a caller may be in the middle of a list of replies.
       releaseScheduled = true;

@@ -37,9 +37,14 @@ final class IoThread implements ActiveCalls.Owner {
   private final ActiveCalls calls;
   private final CallSender sender;
   private final ReplyHandler replies;
+  private final Scouts scouts;
   private final Probes probes;
   private final WatchStreams watches;
   private boolean ticking;
+  private long tickedNanos;
+
+  /** Whether the last tick came so late that replies may have waited to be read. */
+  private boolean paused;
 
   IoThread(
       ClientLoop loop,
@@ -71,14 +76,15 @@ final class IoThread implements ActiveCalls.Owner {
             sessions,
             new CallWindows(options.attemptNanos(), loop, nanoTime, this::dispatch),
             budget,
-            new AttemptMonitor(options, streams, routes, loader));
+            new AttemptMonitor(options, streams, routes, nodes, loader));
     this.calls = new ActiveCalls(context, limit, this);
     this.sender = new CallSender(context, calls, nodes);
-    this.replies = new ReplyHandler(context, calls, sender, retryPolicy);
-    this.probes = new Probes(streams, routes, loader, loop, nanoTime);
+    this.probes = new Probes(context);
     this.watches =
         new WatchStreams(
             loop, routes, loader, streams, retryPolicy, endpoints, runtime.random().nextInt());
+    this.scouts = new Scouts(context, sender, nodes, () -> review(true), watches::leaveSoon);
+    this.replies = new ReplyHandler(context, calls, sender, scouts, retryPolicy);
   }
 
   @Nullable ShardMap map() {
@@ -138,11 +144,33 @@ final class IoThread implements ActiveCalls.Owner {
   public void keepTicking() {
     if (!ticking) {
       ticking = true;
+      tickedNanos = context.now();
       loop().schedule(this::tick, TICK_NANOS);
     }
   }
 
   private void tick() {
+    long now = context.now();
+    // Never twice in a row: the sockets are read between two ticks.
+    paused = !paused && now - tickedNanos > 3 * TICK_NANOS;
+    tickedNanos = now;
+    scouts.tick(now);
+    review(!paused);
+    context.budget().tick(this::dispatch);
+    context.windows().tick();
+    probes.tick();
+    ticking = !calls.all().isEmpty();
+    if (ticking) {
+      loop().schedule(this::tick, TICK_NANOS);
+    }
+  }
+
+  /**
+   * Ends the calls that are over, and judges the attempts of the others.
+   *
+   * @param listened see {@link AttemptMonitor#judge}
+   */
+  private void review(boolean listened) {
     List<Runnable> due = new ArrayList<>();
     long now = context.now();
     for (Operation<?> operation : calls.all()) {
@@ -153,20 +181,15 @@ final class IoThread implements ActiveCalls.Owner {
         due.add(() -> calls.expire(operation));
       }
       if (attempt != null) {
-        AttemptMonitor.Verdict verdict = context.liveness().judge(attempt, now);
-        if (verdict != AttemptMonitor.Verdict.WAIT) {
-          due.add(() -> replies.giveUp(attempt, verdict));
+        AttemptMonitor.Verdict verdict = context.liveness().judge(attempt, now, listened);
+        switch (verdict) {
+          case WAIT -> {}
+          case QUIET -> due.add(() -> scouts.consider(attempt));
+          case BYPASSED, TIMED_OUT, SILENT -> due.add(() -> replies.giveUp(attempt, verdict));
         }
       }
     }
     due.forEach(Runnable::run);
-    context.budget().tick(this::dispatch);
-    context.windows().tick();
-    probes.tick();
-    ticking = !calls.all().isEmpty();
-    if (ticking) {
-      loop().schedule(this::tick, TICK_NANOS);
-    }
   }
 
   /** Fails all calls, closes the sessions and then the connections, and ends the thread. */

@@ -60,6 +60,26 @@ final class NodeSelector {
                 .thenComparing(node -> operation.avoids(node.nodeId())));
   }
 
+  /**
+   * A replica within reach that is not behind an attempt's connection; null if there is none.
+   *
+   * @param turn chooses among several
+   */
+  @Nullable NodeInfo besides(ShardMap known, Attempt attempt, int turn) {
+    List<ReplicaRef> replicas = attempt.shard().replicas();
+    for (int i = 0; i < replicas.size(); i++) {
+      NodeInfo node =
+          known.findNode(replicas.get(Math.floorMod(turn + i, replicas.size())).nodeId());
+      if (node != null
+          && isUsable(node)
+          && !attempt.operation().avoids(node.nodeId())
+          && !routes.address(node).equals(attempt.stream().address())) {
+        return node;
+      }
+    }
+    return null;
+  }
+
   private boolean isUsable(NodeInfo node) {
     return streams.isUsable(routes.address(node));
   }

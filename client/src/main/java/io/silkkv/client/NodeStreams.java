@@ -238,6 +238,19 @@ final class NodeStreams {
     return false;
   }
 
+  /** Gives up the connections to there that no call waits for, and that are silent. */
+  void resetIfSilentSince(String address, long nanos) {
+    for (Map<String, NodeStream> streams : all) {
+      NodeStream stream = streams.get(address);
+      if (stream != null
+          && !stream.isAwaited()
+          && stream.isSilentSince(nanos)
+          && !heardSince(stream, nanos)) {
+        stream.reset("it does not answer");
+      }
+    }
+  }
+
   /** Calls that wait there for an answer. */
   int outstanding(String address) {
     int calls = 0;

@@ -42,6 +42,7 @@ abstract class Operation<T> {
   private boolean paidToken;
   private @Nullable ErrorDetail lastFailure;
   private @Nullable Attempt attempt;
+  private @Nullable Attempt scout;
   private @Nullable String avoidedNode;
   private ReadMode readMode = ReadMode.LEADER;
 
@@ -274,6 +275,23 @@ abstract class Operation<T> {
 
   final void endAttempt() {
     attempt = null;
+  }
+
+  /** The second attempt that runs beside {@link #attempt}; see {@link Scouts}. */
+  final @Nullable Attempt scout() {
+    return scout;
+  }
+
+  final void beginScout(Attempt started) {
+    scout = started;
+  }
+
+  /**
+   * @param scoutMaybeApplied whether it may have changed data, or still may
+   */
+  final void endScout(boolean scoutMaybeApplied) {
+    scout = null;
+    maybeApplied |= isWrite() && scoutMaybeApplied;
   }
 
   /** Notes a failed attempt and what it may have done. */

@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Finds out when an unreachable node answers again, so that no call of the application has to wait
@@ -19,29 +18,20 @@ final class Probes {
 
   private static final int MAX_DOUBLINGS = 3;
 
+  private final CallContext context;
   private final NodeStreams streams;
   private final RouteCache routes;
-  private final MapLoader loader;
-  private final ClientLoop loop;
-  private final LongSupplier nanoTime;
 
   /** The addresses whose probe, or the pause after it, has not ended. */
   private final Set<String> probing = new HashSet<>();
 
-  /** By address; bounded by the nodes of the map. */
-  private final Map<String, Probation> probations = new HashMap<>();
+  /** Failed probes in a row, by unreachable address. */
+  private final Map<String, Integer> failures = new HashMap<>();
 
-  Probes(
-      NodeStreams streams,
-      RouteCache routes,
-      MapLoader loader,
-      ClientLoop loop,
-      LongSupplier nanoTime) {
-    this.streams = streams;
-    this.routes = routes;
-    this.loader = loader;
-    this.loop = loop;
-    this.nanoTime = nanoTime;
+  Probes(CallContext context) {
+    this.context = context;
+    this.streams = context.streams();
+    this.routes = context.routes();
   }
 
   /** Sends the probes that are due. An idle client does not call this, and so sends none. */
@@ -50,7 +40,7 @@ final class Probes {
       if (!isOfMember(address)) {
         streams.markReachable(address);
       } else if (probing.add(address)) {
-        loader.probe(address, answered -> ended(address, answered));
+        context.loader().probe(address, answered -> ended(address, answered));
       }
     }
   }
@@ -61,15 +51,17 @@ final class Probes {
   }
 
   private void ended(String address, boolean answered) {
-    probations.keySet().removeIf(known -> !isOfMember(known));
-    Probation probation = probations.computeIfAbsent(address, first -> new Probation());
-    if (probation.passes(answered, nanoTime.getAsLong())) {
+    if (answered) {
       streams.markReachable(address);
-      probing.remove(address);
-    } else {
-      loop.schedule(
-          () -> probing.remove(address),
-          PAUSE_NANOS << Math.min(probation.failures(), MAX_DOUBLINGS));
     }
+    failures.keySet().retainAll(streams.unreachable());
+    if (answered) {
+      probing.remove(address);
+      return;
+    }
+    // Its calls have left, so none of them would give up a dead connection.
+    streams.resetIfSilentSince(address, context.now() - context.options().attemptNanos());
+    int doublings = Math.min(failures.merge(address, 1, Integer::sum), MAX_DOUBLINGS);
+    context.loop().schedule(() -> probing.remove(address), PAUSE_NANOS << doublings);
   }
 }

@@ -6,6 +6,7 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the outcome of each attempt: a reply, an error or a timeout. It updates what the client
@@ -16,12 +17,19 @@ final class ReplyHandler implements NodeStream.Replies {
   private final CallContext context;
   private final ActiveCalls calls;
   private final CallSender sender;
+  private final Scouts scouts;
   private final Retries retries;
 
-  ReplyHandler(CallContext context, ActiveCalls calls, CallSender sender, RetryPolicy retryPolicy) {
+  ReplyHandler(
+      CallContext context,
+      ActiveCalls calls,
+      CallSender sender,
+      Scouts scouts,
+      RetryPolicy retryPolicy) {
     this.context = context;
     this.calls = calls;
     this.sender = sender;
+    this.scouts = scouts;
     this.retries = new Retries(context, calls, sender, retryPolicy);
   }
 
@@ -30,22 +38,31 @@ final class ReplyHandler implements NodeStream.Replies {
     if (attempt.isAbandoned()) {
       return;
     }
-    boolean namesLeader = !reply.getLeaderNodeId().isEmpty();
-    if (namesLeader && context.routes().ledBy(attempt.shard(), reply.getLeaderNodeId())) {
+    Operation<?> operation = attempt.operation();
+    boolean served = !reply.hasError() && operation.accepts(reply);
+    String leader = leaderIn(reply, attempt, served);
+    if (leader != null && context.routes().ledBy(attempt.shard(), leader)) {
       context.loader().refresh();
     }
-    if (reply.hasError()) {
-      ErrorDetail error = reply.getError();
-      failed(attempt, namesLeader ? retries.ofFollower(attempt, error) : error);
+    Attempt bypassed = attempt.isScout() ? operation.attempt() : null;
+    if (bypassed != null && (served || (leader != null && !leader.equals(bypassed.nodeId())))) {
+      scouts.found(attempt, bypassed, leader);
+    }
+    if (!served) {
+      refused(attempt, reply, leader);
       return;
     }
-    Operation<?> operation = attempt.operation();
-    if (!operation.accepts(reply)) {
-      failed(attempt, misfit(attempt, reply));
-      return;
+    if (bypassed != null) {
+      bypassed.stream().abandon(bypassed);
+      context.windows().leave(bypassed);
+      operation.endScout(true);
+      operation.begin(attempt);
     }
+    calls.dropScout(operation);
 
-    context.windows().answered(attempt);
+    boolean byNewLeader =
+        leader != null && attempt.needsLeader() && !leader.equals(attempt.awaitedLeader());
+    context.windows().answered(attempt, reply.getSerializedSize(), byNewLeader);
     context.streams().served(attempt, reply);
     context.budget().succeeded(operation);
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
@@ -63,6 +80,34 @@ final class ReplyHandler implements NodeStream.Replies {
     calls.finish(operation, operation.completion(reply));
   }
 
+  /** The leader that a reply shows; null if it shows none, or only the one that was expected. */
+  private @Nullable String leaderIn(StreamReply reply, Attempt attempt, boolean served) {
+    if (!reply.getLeaderNodeId().isEmpty()) {
+      return reply.getLeaderNodeId();
+    }
+    // A node names the leader unless it leads. An address that is not the map's may be any node's.
+    return served
+            && attempt.isAtFollower()
+            && attempt.operation().namesShard()
+            && context.routes().isAddressOf(attempt.nodeId(), attempt.stream().address())
+        ? attempt.nodeId()
+        : null;
+  }
+
+  private void refused(Attempt attempt, StreamReply reply, @Nullable String leader) {
+    if (!reply.hasError()) {
+      failed(attempt, misfit(attempt, reply));
+    } else if (leader == null) {
+      failed(attempt, reply.getError());
+    } else {
+      failed(attempt, retries.ofFollower(attempt, reply.getError()));
+      if (leader.equals(attempt.nodeId())) {
+        // It had forwarded the call, and has been elected since.
+        attempt.operation().avoid(null);
+      }
+    }
+  }
+
   @Override
   public void failed(Attempt attempt, ErrorDetail failure) {
     if (!attempt.isAbandoned()) {
@@ -72,9 +117,22 @@ final class ReplyHandler implements NodeStream.Replies {
   }
 
   private void attemptFailed(Attempt attempt, ErrorDetail failure) {
+    Operation<?> operation = attempt.operation();
+    if (attempt.isScout()) {
+      operation.endScout(Retries.isUnclear(failure));
+      return;
+    }
     context.windows().failed(attempt, failure);
     context.streams().unserved(attempt, failure.getReason());
-    retries.after(attempt, failure);
+    Attempt scout = operation.scout();
+    if (scout == null) {
+      retries.after(attempt, failure);
+    } else {
+      operation.failed(failure, Retries.isUnclear(failure));
+      operation.endScout(false);
+      operation.begin(scout);
+      scout.enterWindow();
+    }
   }
 
   /** Repeats a call, unless it has ended. A silent node is avoided from now on. */
@@ -88,8 +146,8 @@ final class ReplyHandler implements NodeStream.Replies {
     String why =
         "node "
             + attempt.nodeId()
-            + (verdict == AttemptMonitor.Verdict.DEPOSED
-                ? " had not answered when the leader changed"
+            + (verdict == AttemptMonitor.Verdict.BYPASSED
+                ? " had not answered when a better way was found"
                 : " did not answer within " + millis + " ms");
     if (!attempt.hasEnded()) {
       Applied applied = attempt.isSent() ? Applied.MAYBE : Applied.NEVER;
@@ -103,8 +161,8 @@ final class ReplyHandler implements NodeStream.Replies {
         attempt.operation().chargeToken();
       }
       attemptFailed(attempt, KvErrors.detail(reason, applied, why));
-      if (verdict == AttemptMonitor.Verdict.DEPOSED) {
-        // The node that forwarded the call may be the new leader.
+      if (verdict == AttemptMonitor.Verdict.BYPASSED) {
+        // Routes and reachability say where it goes.
         attempt.operation().avoid(null);
       }
     }

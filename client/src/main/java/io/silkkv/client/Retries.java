@@ -39,9 +39,7 @@ final class Retries {
       return;
     }
     RetryPolicy.Advice advice = RetryPolicy.advice(failure.getReason());
-    // A session that is gone tells nothing new about a write.
-    boolean unclear =
-        failure.getApplied() != Applied.NEVER && advice != RetryPolicy.Advice.NEW_SESSION;
+    boolean unclear = isUnclear(failure);
     operation.failed(failure, unclear);
     if (!unclear && operation instanceof WriteOperation<?> write && write.ticket() != null) {
       write.ticket().settle();
@@ -84,10 +82,15 @@ final class Retries {
           operation.chargeToken();
         }
         operation.avoid(null);
-        retry(operation, failure);
+        retry(attempt, failure);
       }
       case NEW_SESSION -> renewSession(operation, failure);
     }
+  }
+
+  /** Whether a failed attempt may have been applied. A session that is gone tells nothing new. */
+  static boolean isUnclear(ErrorDetail failure) {
+    return failure.getApplied() != Applied.NEVER && failure.getReason() != Reason.SESSION_EXPIRED;
   }
 
   /** The error of a reply that has named the leader. */
@@ -99,6 +102,9 @@ final class Retries {
         && routes.reachableLeader(attempt.shard()) != null) {
       // A follower's load is no reason to wait, or to send fewer calls to the leader.
       rest.setReason(Reason.NOT_LEADER).clearRetryAfterMillis();
+    } else if (error.getReason() == Reason.UNAVAILABLE) {
+      // It had forwarded the call to the leader before, and nothing is wrong with itself.
+      rest.setReason(Reason.NOT_LEADER);
     }
     return rest.build();
   }
@@ -117,7 +123,7 @@ final class Retries {
     if (!healed) {
       loader.refresh();
     }
-    retry(operation, failure);
+    retry(attempt, failure);
   }
 
   /**
@@ -135,6 +141,16 @@ final class Retries {
       }
     }
     calls.refuse(operation, failure);
+  }
+
+  /** A node holds a call while it waits for a leader, and that time is backoff enough. */
+  private void retry(Attempt attempt, ErrorDetail failure) {
+    Operation<?> operation = attempt.operation();
+    long delay = retryPolicy.delayNanos(operation, failure);
+    if (failure.getReason() == Reason.NO_LEADER || failure.getReason() == Reason.NOT_LEADER) {
+      delay = Math.max(0, delay - (calls.now() - attempt.sinceNanos()));
+    }
+    later(operation, failure, delay, () -> sender.dispatch(operation));
   }
 
   private void retry(Operation<?> operation, ErrorDetail failure) {

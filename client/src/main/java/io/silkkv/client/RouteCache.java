@@ -46,6 +46,12 @@ final class RouteCache {
     return addresses.of(node);
   }
 
+  /** Whether this is a node's own address in the map. */
+  boolean isAddressOf(String nodeId, String address) {
+    NodeInfo node = map == null ? null : map.findNode(nodeId);
+    return node != null && node.address().equals(address);
+  }
+
   /** Whether it reaches a node at an endpoint that the application has named. */
   boolean isAtEndpoint(NodeInfo node) {
     return addresses.isEndpoint(address(node));
@@ -95,6 +101,13 @@ final class RouteCache {
     }
     leaders.shardLedBy(shard, leader);
     return true;
+  }
+
+  /** The shard has a new leader after a fault, so the rest of its group will have the same. */
+  void groupLedBy(Shard shard, String leader) {
+    leaders.groupLedBy(shard, leader);
+    // Until the next term, since a map from a slower node may still name the old one.
+    leaders.shardLedBy(shard, leader);
   }
 
   /** The node that is believed to lead; null when none is. */

@@ -31,6 +31,9 @@ final class WatchStreams {
   /** A node sends a message every second. */
   private static final int SILENT_POLLS = 5;
 
+  /** Time for a probe. A false alarm would cost a log entry for each watch that resumes. */
+  private static final long LEAVE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final ClientLoop loop;
   private final RouteCache routes;
   private final MapLoader loader;
@@ -150,6 +153,22 @@ final class WatchStreams {
     polling = !streams.isEmpty() || !retired.isEmpty();
     if (polling) {
       loop.schedule(this::poll, POLL_NANOS);
+    }
+  }
+
+  /** Calls have found a node unreachable. Its watches resume elsewhere, unless it is soon back. */
+  void leaveSoon(String address) {
+    Runnable leave =
+        () -> {
+          WatchStream stream = streams.get(address);
+          if (stream != null && !nodes.isUsable(address)) {
+            avoid(address);
+            stream.end(
+                KvErrors.refused(Reason.UNAVAILABLE, "the node at " + address + " is silent"));
+          }
+        };
+    if (streams.containsKey(address)) {
+      loop.schedule(leave, LEAVE_NANOS);
     }
   }
 

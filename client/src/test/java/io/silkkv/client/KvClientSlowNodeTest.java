@@ -164,9 +164,11 @@ class KvClientSlowNodeTest {
       for (int caller = 0; caller < 3; caller++) {
         puts.add(putAtLeader(hasty, "slow/" + round + "/" + caller));
       }
-      pass(60);
-      served.run();
-      pass(40);
+      for (int third = 0; third < 3; third++) {
+        pass(30);
+        served.run();
+      }
+      pass(10);
       puts.forEach(KvClientSlowNodeTest::assertExpires);
     }
     return lookUps() - before;
@@ -178,7 +180,9 @@ class KvClientSlowNodeTest {
       var reply = cluster.execute(node, call);
       return node.equals(leader) ? FakeCluster.NO_REPLY : reply;
     });
-    CompletableFuture<?> put = putAtLeader(client, "a");
+    long before = leader.calls();
+    CompletableFuture<?> put = client.async().put("a", "too large for a scout".repeat(4_000));
+    await().pollInterval(Duration.ofMillis(5)).until(() -> leader.calls() > before);
     cluster.lead("a", "n3");
     pass(250);
 
@@ -195,8 +199,12 @@ class KvClientSlowNodeTest {
     pass(2000);
     await().pollInterval(Duration.ofMillis(5)).until(() -> cluster.calls() > leader.calls());
     leader.silent(false);
-    pass(250);
-
+    await()
+        .pollInterval(Duration.ofMillis(20))
+        .until(() -> {
+          pass(10);
+          return put.isDone();
+        });
     put.join();
     assertThat(cluster.applied()).isEqualTo(2);
   }

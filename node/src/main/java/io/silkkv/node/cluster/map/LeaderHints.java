@@ -1,13 +1,16 @@
 package io.silkkv.node.cluster.map;
 
+import io.silkkv.raftsm.pulse.Liveness;
 import io.silkkv.raftsm.replica.LocalGroup;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +53,31 @@ public final class LeaderHints {
   /** Whether this node has a replica of the shard, and so need not guess. */
   public boolean knows(Shard shard) {
     return replicas.replica(shard.shardId()) != null;
+  }
+
+  /** Whether the pulse of a shard's node is late or lost, so that a call to it might be lost. */
+  public boolean isOverdue(Shard shard, String otherNodeId) {
+    ReplicaRef replica = shard.replicaOn(otherNodeId);
+    Liveness liveness = replica == null ? Liveness.UNKNOWN : replicas.liveness(replica.peerId());
+    return liveness == Liveness.LATE || liveness == Liveness.SUSPECT;
+  }
+
+  /** Whether a node's pulse is lost. */
+  public boolean isSuspected(NodeInfo node) {
+    return replicas.liveness(node.peerId()) == Liveness.SUSPECT;
+  }
+
+  /** See {@link ReplicaDirectory#expect}. */
+  public void expect(Shard shard, String otherNodeId) {
+    ReplicaRef replica = shard.replicaOn(otherNodeId);
+    if (replica != null) {
+      replicas.expect(replica.peerId());
+    }
+  }
+
+  /** See {@link ReplicaDirectory#onLiveness}. */
+  public void onLiveness(Consumer<Liveness> listener) {
+    replicas.onLiveness(listener);
   }
 
   /** See {@link LocalGroup#hasJustFailedToReplicate}. */

@@ -1,8 +1,10 @@
 package io.silkkv.node.cluster.map;
 
+import io.silkkv.raftsm.pulse.Liveness;
 import io.silkkv.raftsm.replica.LocalGroup;
 import io.silkkv.raftsm.replica.Replica;
 import java.util.Collection;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas that live on this node. Thread-safe. */
@@ -23,4 +25,15 @@ public interface ReplicaDirectory {
 
   /** All groups, in the order of their numbers. */
   Collection<LocalGroup> groups();
+
+  /** What the pulse says of a Raft peer. */
+  default Liveness liveness(String peerId) {
+    return Liveness.UNKNOWN;
+  }
+
+  /** A call waits for a peer, so the pulse watches it closely. */
+  default void expect(String peerId) {}
+
+  /** From now on this is told when the liveness of a peer changes; it must not wait. */
+  default void onLiveness(Consumer<Liveness> listener) {}
 }

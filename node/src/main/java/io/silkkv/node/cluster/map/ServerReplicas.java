@@ -2,6 +2,8 @@ package io.silkkv.node.cluster.map;
 
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.ShardReplica;
+import io.silkkv.raftsm.pulse.Liveness;
+import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.replica.LocalGroup;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.ShardMap;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,5 +67,28 @@ public record ServerReplicas(ReplicaServer server, String peerId, ShardMapHolder
     List<LocalGroup> groups = new ArrayList<>(server.groups());
     groups.sort(Comparator.comparingLong(LocalGroup::number));
     return groups;
+  }
+
+  @Override
+  public Liveness liveness(String otherPeerId) {
+    return server.pulse().liveness(otherPeerId);
+  }
+
+  @Override
+  public void expect(String otherPeerId) {
+    server.pulse().expect(otherPeerId);
+  }
+
+  @Override
+  public void onLiveness(Consumer<Liveness> listener) {
+    server
+        .pulse()
+        .listen(
+            new Pulse.Listener() {
+              @Override
+              public void changed(String otherPeerId, Liveness liveness) {
+                listener.accept(liveness);
+              }
+            });
   }
 }

@@ -3,6 +3,7 @@ package io.silkkv.node.serve.watch;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -11,11 +12,13 @@ import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.group.LossTerms;
+import io.silkkv.raftsm.pulse.Liveness;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Locks.Held;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
+import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -27,13 +30,18 @@ import io.silkkv.v1.KeepHistoryResponse;
 import io.silkkv.v1.ReadHistoryRequest;
 import io.silkkv.v1.Reason;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +58,13 @@ final class ClusterNodes implements WatchCluster {
   private final Duration lease;
   private final Executor loop;
   private final ScheduledExecutorService timer;
+  private final LongSupplier nanoTime;
+
+  /**
+   * The calls to other nodes, each with the test of whether it waits in vain. One for each feed,
+   * and for each replica of a shard that is being marked. Watch thread only.
+   */
+  private final Map<ClientCall<?, ?>, BooleanSupplier> underWay = new LinkedHashMap<>();
 
   /**
    * @param lease how long a shard is recorded after it was asked to
@@ -59,7 +74,9 @@ final class ClusterNodes implements WatchCluster {
       LocalHistory local,
       Duration lease,
       Executor loop,
-      ScheduledExecutorService timer) {
+      ScheduledExecutorService timer,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.timer = timer;
     this.node = node;
     this.local = local;
@@ -88,14 +105,37 @@ final class ClusterNodes implements WatchCluster {
   }
 
   @Override
+  public boolean isSuspected(String nodeId) {
+    NodeInfo other = map().findNode(nodeId);
+    return other != null && node.server().pulse().liveness(other.peerId()) == Liveness.SUSPECT;
+  }
+
+  /** Ends the calls that wait for a lost node, so that their watches try another. */
+  void tick() {
+    List<ClientCall<?, ?>> hopeless = new ArrayList<>();
+    underWay.forEach((call, inVain) -> {
+      if (inVain.getAsBoolean()) {
+        hopeless.add(call);
+      }
+    });
+    for (ClientCall<?, ?> call : hopeless) {
+      underWay.remove(call);
+      call.cancel("the node's pulse is lost", null);
+    }
+  }
+
+  @Override
   public CompletableFuture<HistoryPage> read(String nodeId, long shardId, long after) {
+    // A suspect is asked last, and then gets its time: only its Raft port may be out of reach.
+    boolean wasSuspected = isSuspected(nodeId);
     return nodeId.equals(self())
         ? local.read(shardId, after).thenApply(page -> withLoss(page, shardId))
         : call(
             nodeId,
             TrafficClass.BULK,
             HistoryGrpc.getReadMethod(),
-            ReadHistoryRequest.newBuilder().setShardId(shardId).setAfter(after).build());
+            ReadHistoryRequest.newBuilder().setShardId(shardId).setAfter(after).build(),
+            () -> !wasSuspected && isSuspected(nodeId));
   }
 
   /** After the read: a replica has a loss's term before it has any record that follows the loss. */
@@ -111,8 +151,24 @@ final class ClusterNodes implements WatchCluster {
 
   @Override
   public CompletableFuture<KeepHistoryResponse> keep(Shard shard, @Nullable WatchedKeys opening) {
+    String leader = leaderOf(shard);
+    return ask(shard, leader, opening)
+        .exceptionallyCompose(failure -> {
+          String next = leaderOf(shard);
+          return next == null || next.equals(leader)
+              ? CompletableFuture.failedFuture(failure)
+              : ask(shard, next, opening);
+        });
+  }
+
+  /** The peer that the replica here follows; null if there is none. */
+  private @Nullable String leaderOf(Shard shard) {
     ShardReplica own = node.server().replica(shard.shardId());
-    String leader = own == null ? null : own.leaderPeerId();
+    return own == null ? null : own.leaderPeerId();
+  }
+
+  private CompletableFuture<KeepHistoryResponse> ask(
+      Shard shard, @Nullable String leader, @Nullable WatchedKeys opening) {
     KeepHistoryRequest.Builder wanted = KeepHistoryRequest.newBuilder().setShardId(shard.shardId());
     if (opening != null) {
       wanted.getOpeningBuilder().setStart(opening.start()).setEnd(opening.end());
@@ -125,11 +181,22 @@ final class ClusterNodes implements WatchCluster {
     List<ReplicaRef> asked = leading.isEmpty() ? replicas : leading;
     CompletableFuture<KeepHistoryResponse> first = new CompletableFuture<>();
     AtomicInteger left = new AtomicInteger(asked.size());
+    long patientUntil = nanoTime.getAsLong() + node.server().pulse().limit().toNanos();
     for (ReplicaRef replica : asked) {
+      BooleanSupplier inVain =
+          () ->
+              isSuspected(replica.nodeId())
+                  && (!Objects.equals(leader, leaderOf(shard))
+                      || nanoTime.getAsLong() - patientUntil >= 0);
       var answer =
           replica.nodeId().equals(self())
               ? keepHere(request)
-              : call(replica.nodeId(), TrafficClass.SHORT, HistoryGrpc.getKeepMethod(), request);
+              : call(
+                  replica.nodeId(),
+                  TrafficClass.SHORT,
+                  HistoryGrpc.getKeepMethod(),
+                  request,
+                  inVain);
       var _ =
           answer.whenCompleteAsync(
               (kept, failure) -> {
@@ -204,7 +271,11 @@ final class ClusterNodes implements WatchCluster {
   }
 
   private <Q, R> CompletableFuture<R> call(
-      String nodeId, TrafficClass link, MethodDescriptor<Q, R> method, Q request) {
+      String nodeId,
+      TrafficClass link,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      BooleanSupplier inVain) {
     CompletableFuture<R> answer = new CompletableFuture<>();
     Channel channel;
     try {
@@ -217,8 +288,11 @@ final class ClusterNodes implements WatchCluster {
         CallOptions.DEFAULT
             .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
             .withMaxInboundMessageSize(Integer.MAX_VALUE);
+    ClientCall<Q, R> call = channel.newCall(method, options);
+    underWay.put(call, inVain);
+    var _ = answer.whenComplete((reply, failure) -> underWay.remove(call));
     ClientCalls.asyncUnaryCall(
-        channel.newCall(method, options),
+        call,
         request,
         new StreamObserver<R>() {
           @Override

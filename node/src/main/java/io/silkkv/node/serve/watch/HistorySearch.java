@@ -9,6 +9,7 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.HistoryPage;
 import io.silkkv.v1.Reason;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -117,7 +118,7 @@ final class HistorySearch {
               .allMatch(node -> silent.contains(node) || node.equals(cluster.self()));
     }
 
-    /** Replicas first. Any other node may have been one. */
+    /** Replicas first, and suspects last. Any other node may have been a replica. */
     private boolean addOthers() {
       ShardMap map = cluster.map();
       Shard shard = map.byId(shardId);
@@ -127,6 +128,7 @@ final class HistorySearch {
           Stream.concat(replicas, map.nodes().stream().map(NodeInfo::nodeId))
               .distinct()
               .filter(node -> !nodes.contains(node))
+              .sorted(Comparator.comparing(cluster::isSuspected))
               .toList());
     }
 

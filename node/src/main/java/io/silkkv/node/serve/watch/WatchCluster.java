@@ -20,6 +20,11 @@ interface WatchCluster {
   /** Reads the map again soon. */
   void refreshMap();
 
+  /** Whether a node's pulse is lost. */
+  default boolean isSuspected(String nodeId) {
+    return false;
+  }
+
   /** Fails when the node does not answer in time. */
   CompletableFuture<HistoryPage> read(String nodeId, long shardId, long after);
 

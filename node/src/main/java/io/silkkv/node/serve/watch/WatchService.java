@@ -91,7 +91,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase
     this.local = new LocalHistory(history, follows, readers, this::onThread, nanoTime);
     // The whole age is left when the last watcher goes, even after a renewal has failed.
     this.nodes =
-        new ClusterNodes(node, local, age.plus(renewal.multipliedBy(2)), this::onThread, thread);
+        new ClusterNodes(
+            node, local, age.plus(renewal.multipliedBy(2)), this::onThread, thread, nanoTime);
     this.watches = new ServedWatches(nodes, maxWatches, renewal, nanoTime);
   }
 
@@ -128,6 +129,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   }
 
   private void tick() {
+    logged(nodes::tick);
     logged(local::tick);
     logged(watches::tick);
     ticking = false;

@@ -18,7 +18,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -27,8 +29,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends calls that this node cannot serve to the node that leads their shard, over one stream per
  * node and link in which calls are packed. A call travels at most {@link #MAX_HOPS} times, so that
- * nodes which disagree about a leader cannot pass it around for ever. While the leader is silent or
- * unknown, calls go through one of the {@link Relays}. Thread-safe.
+ * nodes which disagree about a leader cannot pass it around for ever.
+ *
+ * <p>A replica holds calls while its leader's pulse is overdue, since a write that has left cannot
+ * be sent to the next leader. If no election ends that soon, or if the leader is silent only on the
+ * port of these calls, they go through one of the {@link Relays}. Thread-safe.
  */
 public final class Forwarder implements AutoCloseable {
   /** From the node that the client chose to the leader, and once more when it just moved. */
@@ -46,6 +51,7 @@ public final class Forwarder implements AutoCloseable {
   private final Relays relays;
   private final LongAdder forwarded = new LongAdder();
   private final AtomicInteger turn = new AtomicInteger();
+  private final AtomicBoolean tickIsDue = new AtomicBoolean();
 
   private final Map<Route, PeerStream> streams = new ConcurrentHashMap<>();
 
@@ -71,7 +77,9 @@ public final class Forwarder implements AutoCloseable {
     this.inFlight = inFlight;
     this.channels = channels;
     this.nanoTime = nanoTime;
-    this.relays = new Relays(this::sendProbe, nanoTime);
+    this.relays = new Relays(this::sendProbe, locator::wake, nanoTime);
+    leaders.onLiveness(liveness -> locator.pulseChanged(liveness, nanoTime.getAsLong()));
+    locator.onWake(this::tickSoon);
   }
 
   /** Sends the call to the shard's leader, or answers why not. */
@@ -82,11 +90,11 @@ public final class Forwarder implements AutoCloseable {
       return;
     }
     boolean sendsBack = sendsBack(call, shard);
-    if (!sendsBack && (leader == null || isSilent(leader)) && goesRound(call, shard, leader)) {
+    if (!sendsBack && !isWithinReach(shard, leader) && goesRound(call, shard, leader)) {
       return;
     }
     if (leader == null) {
-      locator.awaitLeader(call, CallErrors.noLeader(shard.shardId()));
+      locator.awaitLeader(call, shard.shardId(), CallErrors.noLeader(shard.shardId()));
       return;
     }
     int hops = call.header().getHops();
@@ -98,7 +106,7 @@ public final class Forwarder implements AutoCloseable {
     }
     if (locator.map().findNode(leader) == null) {
       locator.refreshSoon();
-      locator.awaitLeader(call, CallErrors.noLeader(shard.shardId()));
+      locator.awaitLeader(call, shard.shardId(), CallErrors.noLeader(shard.shardId()));
       return;
     }
     if (sendsBack || (hops == 0 && call.header().getRedirect())) {
@@ -121,31 +129,38 @@ public final class Forwarder implements AutoCloseable {
     return call.call().getCallId() != 0 && !call.isOwn() && leaders.hasJustFailedToReplicate(shard);
   }
 
+  private boolean isWithinReach(Shard shard, @Nullable String leader) {
+    return leader != null && !isSilent(leader) && !leaders.isOverdue(shard, leader);
+  }
+
   /**
-   * Sends the call through a relay, or lets it wait for the probes; false if it did neither.
+   * Sends the call through a relay, or holds it; false if it did neither.
    *
-   * @param leader a silent one, or null
+   * @param leader one that is silent or overdue, or null
    */
   private boolean goesRound(PendingCall call, Shard shard, @Nullable String leader) {
     RequestHeader header = call.header();
+    boolean mayWait = locator.mayWait(call, shard.shardId());
+    boolean overdue = leader != null && leaders.knows(shard) && leaders.isOverdue(shard, leader);
+    boolean isYoung = mayWait && nanoTime.getAsLong() - call.arrivalNanos() < BRIEF_NANOS;
     // A replica that is cut off could not apply up to a read index. The map has its own way round.
-    if (header.getHops() != 0
-        || (leader != null && header.getRedirect())
-        || call.call().hasReadIndex()
-        || shard.shardId() == ShardMap.META_SHARD_ID) {
-      return false;
-    }
-    String relay = relayOf(shard);
-    boolean mayWait = !call.isOwn() && nanoTime.getAsLong() - call.arrivalNanos() < BRIEF_NANOS;
-    if (relay != null || !mayWait) {
+    boolean takesRelay =
+        header.getHops() == 0
+            && (leader == null || overdue || !header.getRedirect())
+            && !call.call().hasReadIndex()
+            && shard.shardId() != ShardMap.META_SHARD_ID;
+    String relay = takesRelay ? relayOf(shard) : null;
+    if (takesRelay && (relay != null || !isYoung)) {
       relays.probe(shard);
     }
     if (relay != null) {
       send(call, relay, shard);
       return true;
     }
-    if (leader != null && mayWait) {
-      locator.awaitLeader(call, CallErrors.peerNotReached(shard.shardId(), leader, "it is silent"));
+    if (leader != null && (overdue ? mayWait : takesRelay && isYoung && isSilent(leader))) {
+      long shardId = shard.shardId();
+      locator.awaitLeader(
+          call, shardId, CallErrors.peerNotReached(shardId, leader, "it is silent"));
       return true;
     }
     return false;
@@ -166,26 +181,61 @@ public final class Forwarder implements AutoCloseable {
   }
 
   /**
-   * Ends the calls that wait for an unreachable node, once a retry has a relay or another leader.
-   * Call it often.
+   * Takes back the calls that wait for an unreachable node, once they have a relay or another
+   * leader. Call it often.
    */
   public void tick() {
     if (streams.isEmpty()) {
       return;
     }
     streams.entrySet().stream()
-        .filter(entry -> entry.getValue().isSilent())
+        .filter(entry -> entry.getValue().isAwaited())
+        .filter(entry -> entry.getValue().isSilent() || isSuspected(entry.getKey().nodeId()))
         .sorted(Map.Entry.comparingByKey(Route.ORDER))
         .forEach(
-            entry -> entry.getValue().abandon(shard -> isBypassed(entry.getKey().nodeId(), shard)));
+            entry -> entry.getValue().recall(shard -> isBypassed(entry.getKey().nodeId(), shard)));
   }
 
-  /** Silence alone proves nothing: a healthy relay is silent too while its calls wait for locks. */
+  private boolean isSuspected(String peer) {
+    NodeInfo node = locator.map().findNode(peer);
+    return node != null && leaders.isSuspected(node);
+  }
+
+  /** Not on the caller's thread, which may hold a lock of Raft. */
+  private void tickSoon() {
+    if (!streams.isEmpty() && tickIsDue.compareAndSet(false, true)) {
+      try {
+        channels
+            .threads()
+            .loops()
+            .execute(() -> {
+              tickIsDue.set(false);
+              tick();
+            });
+      } catch (RejectedExecutionException stopping) {
+        // The node's stop ends all calls.
+      }
+    }
+  }
+
+  /**
+   * Silence alone proves nothing: a healthy relay is silent too while its calls wait for locks. Nor
+   * does a lost pulse, which may be a fault of the Raft port alone.
+   */
   private boolean isBypassed(String peer, Shard shard) {
-    relays.probe(shard);
+    PeerStream small = stream(peer, TrafficClass.SHORT);
+    boolean suspected = isSuspected(peer);
     String leader = leaders.knows(shard) ? leaders.leaderOf(shard) : null;
-    return stream(peer, TrafficClass.SHORT).isUnreachable()
-        && ((leader != null && !isSilent(leader)) || relayOf(shard) != null);
+    if (suspected && leader != null && !leader.equals(peer)) {
+      return true;
+    }
+    if (!suspected || small.isSilentFor(BRIEF_NANOS)) {
+      relays.probe(shard);
+    }
+    String relay = relayOf(shard);
+    return suspected
+        ? small.isSilentFor(BRIEF_NANOS) && relay != null && !relay.equals(peer)
+        : small.isUnreachable() && ((leader != null && !isSilent(leader)) || relay != null);
   }
 
   private void send(PendingCall call, String peer, @Nullable Shard shard) {
@@ -193,6 +243,9 @@ public final class Forwarder implements AutoCloseable {
     if (inFlight.admit(call)) {
       forwarded.increment();
       call.timeline().enter(Stage.FORWARD, nanoTime.getAsLong());
+      if (shard != null) {
+        leaders.expect(shard, peer);
+      }
       stream(peer, TrafficClass.of(call.call())).send(call, shard);
     }
   }
@@ -203,10 +256,12 @@ public final class Forwarder implements AutoCloseable {
    */
   private @Nullable String leaderOf(Shard shard, PendingCall call) {
     String leader = leaders.leaderOf(shard);
-    if (leader == null || call.header().getHops() != 0 || !isSilent(leader)) {
+    if (leader == null || call.header().getHops() != 0 || isWithinReach(shard, leader)) {
       return leader;
     }
-    relays.probe(shard);
+    if (isSilent(leader)) {
+      relays.probe(shard);
+    }
     leaders.passOver(shard, leader);
     return leaders.leaderOf(shard);
   }

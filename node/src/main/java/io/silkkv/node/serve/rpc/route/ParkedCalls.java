@@ -22,10 +22,13 @@ public final class ParkedCalls {
   /** From a call's arrival. After that, its caller may be better off at another node. */
   private static final long MAX_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /** Likewise, where an election is due. It outlasts the promises to a leader with a lease. */
+  private static final long MAX_ELECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
   /** A refusal must beat the deadline, which would leave the outcome of a write unknown. */
   private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Between polls, for what no event tells: the end of a wait, or a node that is back. */
+  /** Between polls, for what no event tells: the end of a wait, or the time for a probe. */
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** More for each call of the last poll, so that thousands do not keep an event loop busy. */
@@ -37,6 +40,7 @@ public final class ParkedCalls {
   private final ScheduledExecutorService loops;
   private final LongSupplier nanoTime;
   private final Consumer<PendingCall> route;
+  private volatile Runnable whenWoken = () -> {};
 
   @GuardedBy("this")
   private List<Parked> parked = new ArrayList<>();
@@ -74,8 +78,17 @@ public final class ParkedCalls {
    * @param refusal its answer when it has waited long enough
    */
   void retry(PendingCall call, Stage stage, ErrorDetail refusal) {
+    retryWithin(MAX_PARK_NANOS, call, stage, refusal);
+  }
+
+  /** Like {@link #retry}, for a call that no other node could serve before an election ends. */
+  void retryAfterElection(PendingCall call, ErrorDetail refusal) {
+    retryWithin(MAX_ELECTION_NANOS, call, Stage.LEADER, refusal);
+  }
+
+  private void retryWithin(long limitNanos, PendingCall call, Stage stage, ErrorDetail refusal) {
     long now = nanoTime.getAsLong();
-    if ((call.retries() > 0 && now - call.arrivalNanos() > MAX_PARK_NANOS)
+    if ((call.retries() > 0 && now - call.arrivalNanos() > limitNanos)
         || call.deadlineNanos() - now < MARGIN_NANOS + POLL_NANOS) {
       call.fail(refusal);
     } else {
@@ -96,8 +109,16 @@ public final class ParkedCalls {
     }
   }
 
-  /** A leader, a shard set, the map or a shard's logged time has changed. Returns at once. */
+  /** From now on this is told of each {@link #wake}; it must not wait. */
+  void onWake(Runnable listener) {
+    whenWoken = listener;
+  }
+
+  /**
+   * A leader, a pulse, a shard set, the map or a shard's logged time has changed. Returns at once.
+   */
   public void wake() {
+    whenWoken.run();
     synchronized (this) {
       changedNanos = nanoTime.getAsLong();
       if (woken || parked.isEmpty()) {

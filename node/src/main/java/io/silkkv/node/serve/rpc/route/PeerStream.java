@@ -23,9 +23,12 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.StreamResponse;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -34,12 +37,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The forwarded calls to one other node: a gRPC stream that is opened when the first call needs it,
- * and again after it broke. A call that was still queued here when the stream broke was certainly
+ * and again after it broke. A call that was still queued here when it was taken back was certainly
  * not applied; one that was sent may have been. Thread-safe.
  */
 final class PeerStream implements AutoCloseable {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  /** The pulse finds a lost node sooner, but it does not pass the port of these calls. */
   private static final long SILENT_AFTER_NANOS = 500 * NANOS_PER_MILLI;
 
   /** Limits the calls of a message: the peer sends no reply until it has handled them all. */
@@ -112,7 +116,7 @@ final class PeerStream implements AutoCloseable {
     return isSilentFor(2 * SILENT_AFTER_NANOS);
   }
 
-  private boolean isSilentFor(long nanos) {
+  boolean isSilentFor(long nanos) {
     Long since = owesSinceNanos;
     return since != null && nanoTime.getAsLong() - since > nanos;
   }
@@ -131,24 +135,29 @@ final class PeerStream implements AutoCloseable {
   }
 
   /**
-   * Fails the calls that have long been in flight and whose shards pass a test, so that their
-   * callers can retry.
+   * Takes back the calls in flight for the shards that pass a test, in the order in which they
+   * came. The test is made once for each shard.
    */
-  void abandon(Predicate<Shard> hopeless) {
+  void recall(Predicate<Shard> hopeless) {
     Connection open = current;
     if (open == null) {
       return;
     }
-    long now = nanoTime.getAsLong();
-    for (Forwarded each : List.copyOf(open.pending.values())) {
-      if (each.shard != null
-          && now - each.sinceNanos > SILENT_AFTER_NANOS
-          && hopeless.test(each.shard)) {
-        // Even one that is still queued may leave at this moment.
-        each.call.fail(
-            CallErrors.peerGone(peerNode, each.call.unknownOutcome(), "it does not answer"));
+    Map<Long, Boolean> verdicts = new HashMap<>();
+    for (Forwarded each : new TreeMap<>(open.pending).values()) {
+      Shard shard = each.shard;
+      if (shard != null
+          && verdicts.computeIfAbsent(shard.shardId(), _ -> hopeless.test(shard))
+          && open.pending.remove(each.id) != null) {
+        each.takeBack("it does not answer");
       }
     }
+  }
+
+  /** Whether any call is in flight. */
+  boolean isAwaited() {
+    Connection open = current;
+    return open != null && !open.pending.isEmpty();
   }
 
   private synchronized @Nullable Connection connection() {
@@ -199,10 +208,9 @@ final class PeerStream implements AutoCloseable {
     private final PendingCall call;
     private final @Nullable Shard shard;
     private final StreamCall message;
-    private final long sinceNanos = nanoTime.getAsLong();
 
-    /** Set by the sender before the bytes leave, read when the stream breaks. */
-    private volatile boolean sent;
+    /** By the sender before the bytes leave, or by who takes the call back; the first wins. */
+    private final AtomicBoolean claimed = new AtomicBoolean();
 
     Forwarded(long id, PendingCall call, @Nullable Shard shard, StreamCall message) {
       this.id = id;
@@ -216,33 +224,55 @@ final class PeerStream implements AutoCloseable {
       if (shard != null) {
         ErrorDetail error = reply.getError();
         String named = reply.hasError() ? error.getLeaderNodeId() : reply.getLeaderNodeId();
+        boolean stops = error.getReason() == Reason.SHUTTING_DOWN;
         if (!named.isEmpty()) {
           leaders.learn(shard.groupNumber(), named);
         } else if (!reply.hasError()) {
           answer.setLeaderNodeId(peerNode);
-        } else if (error.getReason() == Reason.NO_LEADER) {
+        } else if (stops || error.getReason() == Reason.NO_LEADER) {
           // It may be cut off from the rest of its group.
           leaders.passOver(shard, peerNode);
-        } else if (error.getReason() == Reason.SHUTTING_DOWN) {
-          leaders.passOver(shard, peerNode);
-          if (error.getApplied() == Applied.NEVER) {
-            locator.awaitLeader(call, error);
-            return;
-          }
+        }
+        boolean astray =
+            error.getReason() == Reason.NO_LEADER || error.getReason() == Reason.TOO_MANY_HOPS;
+        if (error.getApplied() == Applied.NEVER
+            && (stops || (astray && successor(shard) != null))) {
+          locator.awaitLeader(call, shard.shardId(), error);
+          return;
         }
       }
       call.answer(answer);
+    }
+
+    /** The leader that the replica here follows, if that is another one than was asked. */
+    private @Nullable String successor(Shard asked) {
+      String leader = leaders.knows(asked) ? leaders.leaderOf(asked) : null;
+      return peerNode.equals(leader) ? null : leader;
     }
 
     void lost(String why) {
       if (shard != null) {
         leaders.passOver(shard, peerNode);
       }
-      if (sent || shard == null) {
-        call.fail(CallErrors.peerGone(peerNode, call.unknownOutcome(), why));
-      } else {
-        locator.awaitLeader(call, CallErrors.peerNotReached(shard.shardId(), peerNode, why));
+      takeBack(why);
+    }
+
+    /**
+     * Routes the call again if it cannot have changed anything. Only its caller may repeat a write
+     * that has left: it counts the copies that may still arrive.
+     */
+    void takeBack(String why) {
+      boolean unsent = claimed.compareAndSet(false, true);
+      if (shard != null && (unsent || !(call.isWrite() || message.hasPin()))) {
+        long shardId = shard.shardId();
+        locator.awaitLeader(call, shardId, CallErrors.peerNotReached(shardId, peerNode, why));
+        return;
       }
+      String leader = shard == null ? null : successor(shard);
+      call.answer(
+          StreamReply.newBuilder()
+              .setError(CallErrors.peerGone(peerNode, call.unknownOutcome(), why))
+              .setLeaderNodeId(leader == null ? "" : leader));
     }
   }
 
@@ -310,8 +340,7 @@ final class PeerStream implements AutoCloseable {
       StreamRequest.Builder message = StreamRequest.newBuilder();
       for (Forwarded item : items) {
         item.call.letGo();
-        if (!broken && !item.call.isAnswered()) {
-          item.sent = true;
+        if (!broken && !item.call.isAnswered() && item.claimed.compareAndSet(false, true)) {
           if (item.message.hasReadIndex()) {
             probed = true;
           }

@@ -29,6 +29,7 @@ final class Relays {
   private record Relay(String nodeId, long probedNanos) {}
 
   private final BiConsumer<PendingCall, String> send;
+  private final Runnable whenFound;
   private final LongSupplier nanoTime;
 
   /** When the last probes began, by group number. Each round drops outdated entries. */
@@ -41,8 +42,10 @@ final class Relays {
 
   /**
    * @param send sends a probe to a node, or drops it
+   * @param whenFound runs when a group without a relay has got one
    */
-  Relays(BiConsumer<PendingCall, String> send, LongSupplier nanoTime) {
+  Relays(BiConsumer<PendingCall, String> send, Runnable whenFound, LongSupplier nanoTime) {
+    this.whenFound = whenFound;
     this.send = send;
     this.nanoTime = nanoTime;
   }
@@ -66,7 +69,11 @@ final class Relays {
       Consumer<StreamReply.Builder> answered =
           reply -> {
             if (reply.hasReadIndex()) {
+              boolean first = of(shard) == null;
               found(shard.groupNumber(), new Relay(replica.nodeId(), now));
+              if (first) {
+                whenFound.run();
+              }
             }
           };
       send.accept(PendingCall.own(question, now, now + VALID_NANOS, answered), replica.nodeId());

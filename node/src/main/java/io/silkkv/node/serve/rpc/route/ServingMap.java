@@ -2,10 +2,12 @@ package io.silkkv.node.serve.rpc.route;
 
 import io.silkkv.node.cluster.map.ReplicaDirectory;
 import io.silkkv.node.cluster.map.ShardMapHolder;
+import io.silkkv.raftsm.pulse.Liveness;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Group;
 import io.silkkv.router.Merge;
 import io.silkkv.router.Merging;
+import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.Splitting;
@@ -60,6 +62,25 @@ public final class ServingMap {
         || stored.merge(shardId) != null
         || stored.handover(shardId) != null
         || (replica != null && replica.group().number() != shard.groupNumber());
+  }
+
+  /** Whether enough voters of a shard live for an election, whose end this node will see. */
+  boolean mayElect(long shardId) {
+    Replica replica = replicas.replica(shardId);
+    Shard shard = maps.map().byId(shardId);
+    if (replica == null || shard == null) {
+      return false;
+    }
+    int voters = 0;
+    int lost = 0;
+    for (ReplicaRef each : shard.replicas()) {
+      if (each.role() != ReplicaRef.Role.LEARNER) {
+        voters++;
+        lost += replicas.liveness(each.peerId()) == Liveness.SUSPECT ? 1 : 0;
+      }
+    }
+    // Without a loss no election is due. A node that has lost most is cut off itself.
+    return lost > 0 && 2 * lost < voters;
   }
 
   private synchronized ShardMap advance() {

@@ -6,6 +6,7 @@ import io.silkkv.node.platform.latency.Stage;
 import io.silkkv.node.serve.rpc.call.CallErrors;
 import io.silkkv.node.serve.rpc.call.PendingCall;
 import io.silkkv.raftsm.propose.ProposalException;
+import io.silkkv.raftsm.pulse.Liveness;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Routing;
@@ -15,6 +16,7 @@ import io.silkkv.v1.Epoch;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +27,15 @@ public final class ShardLocator {
   /** Shards behind the one of a key that a refusal may attach. */
   private static final int MAX_HEIRS = 8;
 
+  /** An election that has not ended so long after a suspicion is not about to. */
+  private static final long FRESH_SUSPICION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final ServingMap serving;
   private final ParkedCalls retries;
   private final Runnable refreshSoon;
+
+  /** When a peer last became a suspect. */
+  private volatile long suspectedNanos;
 
   /**
    * @param refreshSoon asked to read the map again when a caller seems to know a newer one
@@ -122,14 +130,18 @@ public final class ShardLocator {
    * leadership.
    */
   void notLeading(PendingCall call, long shardId) {
-    moved(call, shardId, serving.inTransit(shardId) ? Stage.MOVE : Stage.LEADER);
+    moved(call, shardId, stageOf(shardId));
+  }
+
+  private Stage stageOf(long shardId) {
+    return serving.inTransit(shardId) ? Stage.MOVE : Stage.LEADER;
   }
 
   private void moved(PendingCall call, long shardId, Stage stage) {
     if (call.retries() > 0) {
       refreshSoon.run();
     }
-    retries.retry(call, stage, CallErrors.moved(shardId));
+    hold(call, shardId, stage, CallErrors.moved(shardId));
   }
 
   /** Fails a call that changed nothing; retries it while its shard passes to another owner. */
@@ -142,20 +154,61 @@ public final class ShardLocator {
   }
 
   /**
-   * Retries a call that changed nothing, until a leader takes it. The node's own calls have other
-   * ways: a read of the map asks another node, and a follower read is better off at another
-   * replica.
+   * Retries a call that changed nothing, until a leader takes it; or fails it, if it cannot wait.
    */
-  void awaitLeader(PendingCall call, ErrorDetail refusal) {
-    await(call, Stage.LEADER, refusal);
+  void awaitLeader(PendingCall call, long shardId, ErrorDetail refusal) {
+    await(call, shardId, Stage.LEADER, refusal);
   }
 
-  private void await(PendingCall call, Stage stage, ErrorDetail refusal) {
-    if (call.isOwn()) {
+  /**
+   * The node's own reads have other ways: a read of the map asks another node, and a follower read
+   * is better off at another replica, unless all wait for an election.
+   */
+  boolean mayWait(PendingCall call, long shardId) {
+    return !call.isOwn()
+        || call.call().hasPart()
+        || (call.call().hasReadIndex()
+            && call.arrivalNanos() - suspectedNanos < FRESH_SUSPICION_NANOS
+            && serving.mayElect(shardId));
+  }
+
+  private void await(PendingCall call, long shardId, Stage stage, ErrorDetail refusal) {
+    if (mayWait(call, shardId)) {
+      hold(call, shardId, stage, refusal);
+    } else {
       call.fail(refusal);
+    }
+  }
+
+  /** A forwarded call may find a relay at its first node, and a step keeps other shards locked. */
+  private void hold(PendingCall call, long shardId, Stage stage, ErrorDetail refusal) {
+    if (stage == Stage.LEADER
+        && call.header().getHops() == 0
+        && !call.call().hasPart()
+        && !call.call().hasPin()
+        && serving.mayElect(shardId)) {
+      retries.retryAfterElection(call, refusal);
     } else {
       retries.retry(call, stage, refusal);
     }
+  }
+
+  /** A peer has another liveness than before. */
+  void pulseChanged(Liveness liveness, long nowNanos) {
+    if (liveness == Liveness.SUSPECT) {
+      suspectedNanos = nowNanos;
+    }
+    wake();
+  }
+
+  /** See {@link ParkedCalls#wake}. */
+  void wake() {
+    retries.wake();
+  }
+
+  /** See {@link ParkedCalls#onWake}. */
+  void onWake(Runnable listener) {
+    retries.onWake(listener);
   }
 
   /** Retries a batch whose earlier copy is committed, until its session has the versions. */
@@ -175,8 +228,8 @@ public final class ShardLocator {
   public void refused(PendingCall call, long shardId, ProposalException refusal) {
     ErrorDetail error = CallErrors.of(refusal, call, shardId);
     switch (refusal.reason()) {
-      case NO_LEADER -> awaitLeader(call, error);
-      case NOT_READY -> await(call, serving.inTransit(shardId) ? Stage.MOVE : Stage.LEADER, error);
+      case NO_LEADER -> awaitLeader(call, shardId, error);
+      case NOT_READY -> await(call, shardId, stageOf(shardId), error);
       case CLOSED -> notServed(call, shardId, error);
       default -> {
         if (refusal.isShed()) {

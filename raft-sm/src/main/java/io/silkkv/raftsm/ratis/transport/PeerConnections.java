@@ -64,6 +64,7 @@ public final class PeerConnections {
                   current.computeIfAbsent(firstSeen.getId(), id -> firstSeen));
           Object client = plain.apply(peer);
           channels.put(client, List.of(channelOf(client).channel(), heartbeatsOf(client)));
+          StandbyConnection.keep(channelOf(client).channel(), heartbeatsOf(client));
           var spread =
               new AppendChannels(
                   channelOf(client).channel(),

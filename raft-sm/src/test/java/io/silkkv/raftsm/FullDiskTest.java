@@ -100,7 +100,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aFullDiskDestroysVotesAndTheReplicasComeBackWhenThereIsSpace() throws Exception {
+  void aReplicaOnAFullDiskDoesNotLeadAndComesBackWhenThereIsSpace() throws Exception {
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, HostCluster.fast(), EngineOptions.DEFAULTS, List.of(SHARD))
             .startAll()) {
@@ -115,15 +115,18 @@ class FullDiskTest {
           directory.resolve(victim + "/raft/" + new UUID(0x51, SHARD) + "/current/raft-meta");
       try (Filler filler = new Filler(directory)) {
         assertThat(filler.full.await(60, TimeUnit.SECONDS)).isTrue();
+        long term = cluster.replica(victim, SHARD).group().term();
         CompletableFuture<Void> _ =
             cluster.replica(leader, SHARD).group().transferLeadership(victim);
         Awaitility.await()
             .pollInterval(Duration.ofMillis(5))
-            .untilAsserted(() -> assertThat(vote).isEmptyFile());
+            .until(() -> cluster.replica(victim, SHARD).group().term() > term);
+        assertThat(cluster.replica(victim, SHARD).group().leads()).isFalse();
+        assertThat(vote).isNotEmptyFile();
         cluster.stop(victim);
       }
 
-      // Its vote is lost, and there is free space again.
+      // There is free space again.
       cluster.start(victim);
       cluster.put(SHARD, "after", text(1_000));
       cluster.awaitAllApplied(SHARD);

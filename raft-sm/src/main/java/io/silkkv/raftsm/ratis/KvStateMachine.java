@@ -22,6 +22,8 @@ import io.silkkv.raftsm.ratis.log.LogEnd;
 import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
 import io.silkkv.raftsm.ratis.log.Segment;
+import io.silkkv.raftsm.ratis.log.TermFile;
+import io.silkkv.raftsm.ratis.transport.TermFileSlot;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.status.ReplicaListener;
 import java.io.IOException;
@@ -94,6 +96,7 @@ public final class KvStateMachine extends BaseStateMachine {
 
   // Set before the log is opened.
   private volatile @Nullable LogSyncHook syncHook;
+  private volatile @Nullable TermFile termFile;
   private volatile @Nullable HostedGroup hosted;
 
   /** Set once the log is open. */
@@ -134,6 +137,11 @@ public final class KvStateMachine extends BaseStateMachine {
   public void tick() {
     Executor background = environment.threads().apply(ReplicaThreads.Work.LOG_RECLAIM);
     own.members().tick(background);
+    own.endMarker().tick(background);
+    TermFile terms = termFile;
+    if (terms != null) {
+      terms.tick(background);
+    }
     if (getLifeCycleState() != LifeCycle.State.RUNNING || ratis.isOpeningLog()) {
       return;
     }
@@ -177,6 +185,11 @@ public final class KvStateMachine extends BaseStateMachine {
             environment.wallClock(),
             environment.options().allUpgraded())
         .prepare(storage, new LogEnd(position.term(), position.index()), voters);
+    Path root = storage.getStorageDir().getRoot().toPath();
+    TermFile terms =
+        new TermFile(files, root, getId().toString(), storage.getMetadataFile().getMetadata());
+    TermFileSlot.fill(storage, terms);
+    termFile = terms;
     syncHook =
         new LogSyncHook(files, log, own.endMarker(), syncs, this::logWritten, listener::fatal);
     if (own.ban().inForce()) {
@@ -320,7 +333,6 @@ public final class KvStateMachine extends BaseStateMachine {
   /** Called under Ratis' lock, before it looks at what the new leader sent. */
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-    LOG.info("{}: led by {}", this, leader);
     group().ledBy(leader.toString());
   }
 

@@ -10,6 +10,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * bytes before it.
  *
  * <p>The record is never ahead of what is durable, so it raises no false alarm. It is overwritten
- * after each fsync of the log, and has an fsync of its own only when it goes back or its term
- * changes. So it is exact after a kill, and may lag by the kernel's writeback delay after a power
- * cut. A missing or damaged record says nothing.
+ * after each fsync of the log, and has an fsync of its own only when it goes back, or at the {@link
+ * #tick} after its term has changed. So it is exact after a kill, and may lag by the kernel's
+ * writeback delay after a power cut. A missing or damaged record says nothing.
  *
  * <p>Thread-safe; the lock is a leaf.
  */
@@ -41,6 +42,7 @@ public final class LogEndMarker implements AutoCloseable {
   private final Path directory;
   private final Path path;
   private final int peer;
+  private final LateSync newTerm;
 
   /** No channel, which an interrupt would close. Null unless open. */
   @GuardedBy("this")
@@ -56,6 +58,7 @@ public final class LogEndMarker implements AutoCloseable {
     this.files = files;
     this.directory = directory;
     this.path = directory.resolve("log-end");
+    this.newTerm = new LateSync(path);
     byte[] name = peerId.getBytes(StandardCharsets.UTF_8);
     this.peer = crc(name, name.length);
   }
@@ -100,8 +103,17 @@ public final class LogEndMarker implements AutoCloseable {
   /** An entry is durable. Does nothing once closed: Ratis closes its log last. */
   synchronized void advance(LogEnd durable) throws IOException {
     if (file != null && durable.index() > end.index()) {
-      write(file, durable, durable.term() != end.term());
+      boolean sameTerm = durable.term() == end.term();
+      write(file, durable, false);
+      if (!sameTerm) {
+        newTerm.request();
+      }
     }
+  }
+
+  /** Call it every 100 ms; never waits. */
+  public void tick(Executor background) {
+    newTerm.tick(background);
   }
 
   /** The entries after an index are about to be removed. Durable when this returns. */

@@ -7,10 +7,10 @@ import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.raftsm.log.LogDamagedException;
 import java.io.IOException;
 import java.io.StringReader;
-import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Ratis writes a new one beside it and renames it. When it cannot write, for want of space, it
  * renames what there is of it all the same, so that an empty file takes the place of the old one;
  * and it never syncs the directory, so that a power cut may bring an old one back. {@link
- * VoteStore} makes up for both.
+ * VoteStore} makes up for both. Once a group runs, {@link TermFile} writes it.
  */
 final class RaftMeta {
   private static final String NAME = "raft-meta";
@@ -29,6 +29,9 @@ final class RaftMeta {
 
   /** Where Ratis keeps what belongs to a group, below the directory of the group. */
   static final String CURRENT = "current";
+
+  /** What a disk writes as a whole. */
+  static final int SECTOR_BYTES = 512;
 
   private RaftMeta() {}
 
@@ -81,16 +84,26 @@ final class RaftMeta {
    * @throws IOException when it cannot be written; what was there is still there
    */
   static void write(FileSystem files, Path group, Vote vote) throws IOException {
-    Properties properties = new Properties();
-    properties.setProperty("term", Long.toString(vote.term()));
-    properties.setProperty("votedFor", vote.candidate());
-    StringWriter text = new StringWriter();
-    properties.store(text, null);
-    Path current = group.resolve(CURRENT);
-    files.createDirectories(current);
-    // The name that Ratis uses and clears away.
-    Path draft = current.resolve(NAME + ".tmp");
-    new AtomicFile(files, file(group), draft)
-        .write(text.toString().getBytes(StandardCharsets.UTF_8));
+    files.createDirectories(group.resolve(CURRENT));
+    new AtomicFile(files, file(group), draft(group)).write(encode(vote));
+  }
+
+  /** The name that Ratis uses for a new file, and clears away at a start. */
+  static Path draft(Path group) {
+    return group.resolve(CURRENT).resolve(NAME + ".tmp");
+  }
+
+  /** Empty lines fill it up to a sector, so that the next vote can overwrite it. */
+  static byte[] encode(Vote vote) {
+    StringBuilder text = new StringBuilder("term=").append(vote.term()).append("\nvotedFor=");
+    for (char letter : vote.candidate().toCharArray()) {
+      if (letter > ' ' && letter <= '~' && letter != '\\') {
+        text.append(letter);
+      } else {
+        text.append("\\u").append(HexFormat.of().toHexDigits(letter));
+      }
+    }
+    text.repeat('\n', Math.max(1, SECTOR_BYTES - text.length()));
+    return text.toString().getBytes(StandardCharsets.US_ASCII);
   }
 }

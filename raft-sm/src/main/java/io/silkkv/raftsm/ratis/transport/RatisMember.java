@@ -39,6 +39,8 @@ public enum RatisMember {
   TRANSFERS("server.impl.RaftServerImpl", "transferLeadership", Use.READ, Object.class),
   TRANSFER_TIMER("server.impl.TransferLeadership", "scheduler", Use.WRITE, TimeoutExecutor.class),
   CATCH_UP_GAP("server.impl.LeaderStateImpl", "stagingCatchupGap", Use.WRITE, int.class),
+  TERM_FILE("server.storage.RaftStorageImpl", "metaFile", Use.READ, Object.class),
+  TERM_WRITER("server.storage.RaftStorageImpl$MetaFile", "ref", Use.READ, AtomicReference.class),
   SEGMENT_BYTES(RatisMember.LOG, "segmentMaxSize", Use.WRITE, long.class),
   EVICTION_THREAD(RatisMember.LOG, "cacheEviction", Use.READ, AwaitToRun.class),
   LOG_CACHE(RatisMember.LOG, "cache", Use.READ, Object.class),

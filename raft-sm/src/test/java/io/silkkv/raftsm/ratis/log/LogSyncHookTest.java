@@ -60,6 +60,17 @@ class LogSyncHookTest {
   }
 
   @Test
+  void theEndMarkerIsSyncedAtTheTickAfterItsTermHasChanged() throws Exception {
+    List<Runnable> syncs = new ArrayList<>();
+    watch.flush(8).get();
+    endMarker.tick(syncs::add);
+    watch.flush(9).get();
+    endMarker.tick(syncs::add);
+
+    assertThat(syncs).hasSize(1);
+  }
+
+  @Test
   void theNameOfANewSegmentIsDurableBeforeItsFirstAcknowledgement() throws Exception {
     watch.flush(9).get();
     log.write("next", 10, 10, 4, 0);

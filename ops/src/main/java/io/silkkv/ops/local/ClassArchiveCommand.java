@@ -253,6 +253,7 @@ public final class ClassArchiveCommand implements Callable<Integer> {
         commands.listClasses(list, line.toArray(String[]::new));
         lists.put(line.get(0), list);
       }
+      TrainingWorkload.killLeader(cluster);
       step(3, "writing the archive for nodes");
       for (int i = 0; i < archives.size(); i++) {
         NodeProcess node = cluster.nodes().get(i);

@@ -4,15 +4,18 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvException;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.ShardMap;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -21,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The workload that makes a cluster's first node load the classes for the class archive. Leaders,
- * shards and replicas change while clients write, because at those moments everybody waits for what
- * a node does for the first time.
+ * shards and replicas change, and leaders fail, while clients write, because at those moments
+ * everybody waits for what a node does for the first time.
  */
 final class TrainingWorkload {
   private static final Logger LOG = LoggerFactory.getLogger(TrainingWorkload.class);
@@ -40,9 +43,12 @@ final class TrainingWorkload {
   /** Of calls during one change; a change that takes longer has loaded most of its classes. */
   private static final int MAX_CALLS = 2_000;
 
+  /** Of a call during a failover. Without a majority, the training goes on after that. */
+  private static final Duration FAILOVER_LIMIT = Duration.ofSeconds(20);
+
   private TrainingWorkload() {}
 
-  static void run(LocalCluster cluster, Duration limit) {
+  static void run(LocalCluster cluster, Duration limit) throws InterruptedException {
     List<String> endpoints = cluster.spec().endpoints();
     try (KvClient client = KvClient.builder().endpoints(endpoints).deadline(limit).build();
         AdminClient admin = new AdminClient(endpoints, limit)) {
@@ -55,6 +61,7 @@ final class TrainingWorkload {
         puts.join();
         together(i -> client.async().get(prefix + i)).join();
       }
+      freezeLeader(cluster, client, admin);
       client.put("large", LARGE_VALUE);
       admin.flush(endpoints.get(0));
       client.delete("0/0");
@@ -87,6 +94,53 @@ final class TrainingWorkload {
     } catch (OpsException busy) {
       LOG.info("the archive lacks some classes: {}", busy.getMessage());
     }
+  }
+
+  /** The last node leads both groups of a new cluster, and freezes. Each other node wins one. */
+  private static void freezeLeader(LocalCluster cluster, KvClient client, AdminClient admin)
+      throws InterruptedException {
+    NodeProcess victim = cluster.nodes().getLast();
+    try {
+      leadAll(victim, client, admin);
+      victim.pause();
+      try {
+        callAll(client);
+      } finally {
+        victim.resume();
+      }
+    } catch (OpsException | IOException failure) {
+      LOG.info("the archive lacks some classes: {}", failure.getMessage());
+    }
+  }
+
+  /** The last node leads all groups, and is killed for good. Then each other node leads them. */
+  static void killLeader(LocalCluster cluster) throws InterruptedException {
+    List<String> endpoints = cluster.spec().endpoints();
+    NodeProcess victim = cluster.nodes().getLast();
+    try (KvClient client = KvClient.builder().endpoints(endpoints).deadline(FAILOVER_LIMIT).build();
+        AdminClient admin = new AdminClient(endpoints, FAILOVER_LIMIT)) {
+      leadAll(victim, client, admin);
+      victim.kill();
+      callAll(client);
+      cluster.nodes().stream()
+          .filter(NodeProcess::isAlive)
+          .forEach(node -> leadAll(node, client, admin));
+    } catch (OpsException | KvException | CompletionException | StatusRuntimeException busy) {
+      LOG.info("the archive lacks some classes: {}", busy.getMessage());
+    }
+  }
+
+  /** Ends with calls, after which the client knows that leader. */
+  private static void leadAll(NodeProcess node, KvClient client, AdminClient admin) {
+    ShardMap map = admin.map().shards();
+    admin.moveLeader(map.meta().shardId(), node.id());
+    map.shards().forEach(shard -> admin.moveLeader(shard.shardId(), node.id()));
+    callAll(client);
+  }
+
+  private static void callAll(KvClient client) {
+    together(i -> i % 2 == 0 ? client.async().put(i + "/", VALUE) : client.async().get(i + "/"))
+        .join();
   }
 
   private static boolean isAtRest(ShardMap map) {

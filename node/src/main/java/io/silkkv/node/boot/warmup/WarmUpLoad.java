@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.silkkv.node.net.transport.Dialer;
 import io.silkkv.router.Shard;
 import io.silkkv.router.tls.NodeTls;
+import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Mutation;
@@ -15,6 +16,7 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.StreamResponse;
+import io.silkkv.v1.TransferLeadershipRequest;
 import io.silkkv.v1.WriteRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,14 +24,15 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The load of the warm-up: calls as the SDK sends them: alone and packed, small and large. For one
- * thread.
+ * The load of the warm-up: calls as the SDK sends them: alone and packed, small and large, and
+ * changes of the leader. For one thread.
  */
 final class WarmUpLoad implements AutoCloseable {
   /** Each entry runs on two replicas, so this takes hot code past the JIT's thresholds. */
@@ -39,6 +42,11 @@ final class WarmUpLoad implements AutoCloseable {
    * One message in so many is background: code that never saw one is compiled anew at the first.
    */
   private static final int BACKGROUND_PART = 65;
+
+  /** Too few for the JIT: they link and initialize. They come early, in case time runs out. */
+  private static final int TRANSFERS = 6;
+
+  private static final int MESSAGES_PER_LEADER = 32;
 
   private static final int KEYS = 512;
   private static final int PACKED = 16;
@@ -82,6 +90,9 @@ final class WarmUpLoad implements AutoCloseable {
       int message = 0;
       for (; message < MESSAGES && !over.getAsBoolean(); message++) {
 
+        if (message % MESSAGES_PER_LEADER == 1 && message < TRANSFERS * MESSAGES_PER_LEADER) {
+          load.transferDuring(message);
+        }
         load.send(load.message(message));
       }
       return new Progress(load.answered, 100 * message / MESSAGES);
@@ -100,7 +111,7 @@ final class WarmUpLoad implements AutoCloseable {
     long acknowledged = lastWrite + 1;
     StreamRequest.Builder message = StreamRequest.newBuilder();
     for (int i = 0; i < (kind == 0 ? PACKED : 1); i++) {
-      ByteString key = ByteString.copyFromUtf8("key" + random.nextInt(KEYS));
+      ByteString key = key(random.nextInt(KEYS));
       Shard shard = cluster.map().find(key);
       RequestHeader.Builder sent =
           RequestHeader.newBuilder()
@@ -131,6 +142,28 @@ final class WarmUpLoad implements AutoCloseable {
             Mutation.newBuilder()
                 .setPut(
                     Mutation.Put.newBuilder().setKey(key).setValue(ByteString.copyFrom(value))));
+  }
+
+  /** A put and a get meet a change of leader, as calls do in a failover. */
+  private void transferDuring(int number) throws InterruptedException {
+    int next = (leader + 1) % channels.size();
+    Future<?> transfer =
+        AdminGrpc.newFutureStub(channels.get(leader))
+            .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+            .transferLeadership(
+                TransferLeadershipRequest.newBuilder()
+                    .setShardId(cluster.map().find(key(0)).shardId())
+                    .setTargetNodeId(WarmUpCluster.NAME + next)
+                    .build());
+    for (int i = 0; !transfer.isDone(); i++) {
+      send(message(number + i));
+    }
+    // If it was refused, then most likely because that node leads already.
+    leader = next;
+  }
+
+  private static ByteString key(int number) {
+    return ByteString.copyFromUtf8("key" + number);
   }
 
   /** After any error it tries the next node, which may lead. */

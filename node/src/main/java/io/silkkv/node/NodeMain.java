@@ -1,5 +1,6 @@
 package io.silkkv.node;
 
+import io.silkkv.node.boot.MemoryKeeper;
 import io.silkkv.node.boot.StartException;
 import io.silkkv.node.platform.config.Capacity;
 import io.silkkv.node.platform.config.ConfigException;
@@ -68,6 +69,9 @@ public final class NodeMain {
           () -> {
             uncaught.watchProcess();
             StandardStreams.guardJvm();
+            if (config.get(Setting.NODE_MEMORY_KEEPER)) {
+              MemoryKeeper.start();
+            }
           };
       int warmUpMillis = config.get(Setting.NODE_WARM_UP_MILLIS);
       KvNode node =

@@ -48,13 +48,19 @@ public final class LibcFunction {
   }
 
   private static MethodHandle link(String name, FunctionDescriptor type, Linker.Option... options) {
-    Linker linker = Linker.nativeLinker();
-    MemorySegment address =
-        linker
-            .defaultLookup()
-            .find(name)
-            .orElseThrow(() -> new UnsatisfiedLinkError("the C library has no " + name));
-    return linker.downcallHandle(address, type, options);
+    return Linker.nativeLinker().downcallHandle(address(name), type, options);
+  }
+
+  /**
+   * Where a function is, for one that takes another as its argument.
+   *
+   * @throws UnsatisfiedLinkError if this system has none of that name
+   */
+  public static MemorySegment address(String name) {
+    return Linker.nativeLinker()
+        .defaultLookup()
+        .find(name)
+        .orElseThrow(() -> new UnsatisfiedLinkError("the C library has no " + name));
   }
 
   /** Returns its result, or {@code -errno} if it fails. */

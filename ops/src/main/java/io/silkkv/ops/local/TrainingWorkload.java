@@ -117,7 +117,8 @@ final class TrainingWorkload {
   static void killLeader(LocalCluster cluster) throws InterruptedException {
     List<String> endpoints = cluster.spec().endpoints();
     NodeProcess victim = cluster.nodes().getLast();
-    try (KvClient client = KvClient.builder().endpoints(endpoints).deadline(FAILOVER_LIMIT).build();
+    try (KvClient client =
+            KvClient.builder().endpoints(endpoints).deadline(FAILOVER_LIMIT).build();
         AdminClient admin = new AdminClient(endpoints, FAILOVER_LIMIT)) {
       leadAll(victim, client, admin);
       victim.kill();

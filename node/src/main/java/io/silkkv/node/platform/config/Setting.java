@@ -246,6 +246,12 @@ public final class Setting<T> extends Declaration<T> {
           flag(),
           "true",
           "The JIT compilers get only the CPU time that calls leave, unless they starve.");
+  public static final Setting<Boolean> NODE_MEMORY_KEEPER =
+      of(
+          "node.memory-keeper",
+          flag(),
+          "true",
+          "On Linux, a child process shares the node's memory, so that peers notice a kill at once.");
   public static final Setting<Long> NODE_DISK_RESERVE_BYTES =
       auto(
           "node.disk-reserve-bytes",

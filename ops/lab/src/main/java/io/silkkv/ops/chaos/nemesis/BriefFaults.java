@@ -19,7 +19,7 @@ final class BriefFaults {
    * towards a second, which is also when leases and promises end. So a strike takes these in turn.
    */
   private static final List<Range> LENGTHS =
-      List.of(new Range(150, 350), new Range(350, 800), new Range(800, 1_300));
+      List.of(new Range(150, 350), new Range(450, 1_050), new Range(800, 1_300));
 
   private static final Range BETWEEN = new Range(100, 700);
 

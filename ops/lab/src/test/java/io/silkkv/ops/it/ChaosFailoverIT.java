@@ -33,7 +33,7 @@ class ChaosFailoverIT {
   @Test
   void withoutLeaseReads() throws Exception {
     try (ProcessCluster cluster = open(nodes(3))) {
-      run(cluster, ChaosPlan.Order.RANDOM, LOSSES);
+      run(cluster, ChaosPlan.Order.TURNS, LOSSES);
     }
   }
 
@@ -41,7 +41,7 @@ class ChaosFailoverIT {
   void withLeaseReadsFiveVotersAndTls() throws Exception {
     try (ProcessCluster cluster =
         open(nodes(5).withTls(), "cluster.replicas=5", "cluster.lease-reads=true")) {
-      run(cluster, ChaosPlan.Order.RANDOM, LOSSES);
+      run(cluster, ChaosPlan.Order.TURNS, LOSSES);
     }
   }
 

@@ -131,8 +131,7 @@ public final class ProcessCluster implements ChaosCluster {
     }
     hosts.addNetwork(
         LoopbackProxy.before(addresses, this::pids, nanoClock, new Random(options.seed())));
-    if (cloud != null) {
-
+    if (spec.tls()) {
       new ApplicationUser(cluster).issueCertificates();
     }
     this.stalls = new ThreadStalls();

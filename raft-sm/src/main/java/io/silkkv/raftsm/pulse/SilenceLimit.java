@@ -11,17 +11,22 @@ import java.util.concurrent.TimeUnit;
 final class SilenceLimit {
   private static final int FACTOR = 3;
 
+  /** TCP's shortest timer of retransmission. */
+  private static final long FLOOR_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private static final long CEILING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   /** A delay is remembered for one to two such periods. */
   private static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * Both follow the election timeout, so who raises that tolerates longer pauses here too. A
-   * shorter one lowers neither: it says nothing about networks or disks.
+   * Both rise by as much as the election timeout is raised, since who does that wants long pauses
+   * tolerated. A shorter timeout lowers neither: it says nothing about networks or disks.
    */
   record Bounds(long floor, long ceiling) {
     static Bounds of(Duration electionTimeout) {
-      long ceiling = Math.max(TimeUnit.SECONDS.toNanos(1), electionTimeout.toNanos());
-      return new Bounds(ceiling / 5, ceiling);
+      long raised = Math.max(0, electionTimeout.toNanos() - CEILING_NANOS);
+      return new Bounds(FLOOR_NANOS + raised, CEILING_NANOS + raised);
     }
   }
 

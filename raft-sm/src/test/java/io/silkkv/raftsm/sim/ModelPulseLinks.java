@@ -67,7 +67,7 @@ final class ModelPulseLinks implements PulseLinks {
 
     @Override
     public void send(Beat beat) {
-      if (peer == null) {
+      if (peer == null || world.refusesPulses(peer.host)) {
         end();
       } else if (!broken) {
         broken =

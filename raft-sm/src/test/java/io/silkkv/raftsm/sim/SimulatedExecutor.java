@@ -20,6 +20,20 @@ class SimulatedExecutor extends AbstractExecutorService implements ScheduledExec
 
   /** Only good for cancelling. */
   private static final class Alarm<V> extends CompletableFuture<V> implements ScheduledFuture<V> {
+    private boolean cancelled;
+
+    /** The inherited one makes an exception, which costs more than most tasks. */
+    @Override
+    public boolean cancel(boolean mayInterrupt) {
+      cancelled = true;
+      return true;
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return cancelled;
+    }
+
     @Override
     public long getDelay(TimeUnit unit) {
       throw new UnsupportedOperationException();

@@ -25,6 +25,7 @@ public final class World {
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final Map<String, Link> links = new HashMap<>();
   private final Map<String, ModelConsensus> raftPorts = new HashMap<>();
+  private final Map<String, Long> pulsesRefusedUntil = new HashMap<>();
   private final List<String> findings = new ArrayList<>();
   private final Consumer<String> reader;
   private long now;
@@ -170,6 +171,15 @@ public final class World {
 
   boolean passes(long bytes, String from, String to) {
     return bytes <= link(from, to).maxBytes;
+  }
+
+  /** A machine resets and refuses the streams of pulses, so that all take it for dead. */
+  public void refusePulses(String machine, Duration time) {
+    pulsesRefusedUntil.put(machine, now + time.toNanos());
+  }
+
+  boolean refusesPulses(Host host) {
+    return now < pulsesRefusedUntil.getOrDefault(host.name(), 0L);
   }
 
   boolean isCut(Host from, Host to) {

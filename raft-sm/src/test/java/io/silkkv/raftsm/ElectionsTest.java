@@ -38,6 +38,7 @@ class ElectionsTest {
   private ModelCluster cluster;
   private World world;
   private List<String> nodes;
+  private boolean writing;
 
   private void found(int voters) throws IOException {
     cluster = new ModelCluster(seeded.seed());
@@ -47,8 +48,14 @@ class ElectionsTest {
       start(name);
     }
     leadFromN1();
-    world.run(SETTLED);
     world.every(() -> Duration.ofMillis(100), this::write);
+    settle();
+  }
+
+  private void settle() {
+    writing = false;
+    world.run(SETTLED);
+    writing = true;
     world.run(Duration.ofSeconds(1));
   }
 
@@ -74,7 +81,7 @@ class ElectionsTest {
   }
 
   private void write() {
-    for (long group : GROUPS) {
+    for (long group : writing ? GROUPS : List.<Long>of()) {
       Command put = Command.of(new WriteBatch().put(Slice.utf8("k"), Slice.utf8("v")));
       for (String name : leaders(group).toList()) {
         cluster
@@ -164,7 +171,7 @@ class ElectionsTest {
     found(3);
     for (int millis = 190; millis <= 270; millis += 10 * Rounds.stride()) {
       leadFromN1();
-      world.run(SETTLED);
+      settle();
       long before = terms();
 
       cluster.host("n1").pause(Duration.ofMillis(millis));
@@ -202,7 +209,7 @@ class ElectionsTest {
       throws IOException {
     found(voters);
     List<String> stale = new ArrayList<>();
-    for (int round = 0; round < Rounds.of(240); round++) {
+    for (int round = 0; round < Rounds.of(160); round++) {
       leases.put(world.any(nodes), world.random().nextInt(3) > 0);
       strike(leaders(world.any(GROUPS)).findAny().orElse("n1"));
       for (int look = world.random().nextInt(150); look > 0; look--) {

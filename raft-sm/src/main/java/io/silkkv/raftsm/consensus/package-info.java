@@ -1,4 +1,4 @@
-/** The border to the Raft library, and the lease that any library must support. */
+/** The border to the Raft library, and the reads and elections that any library must support. */
 @NullMarked
 package io.silkkv.raftsm.consensus;
 

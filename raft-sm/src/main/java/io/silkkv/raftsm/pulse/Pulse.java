@@ -253,7 +253,7 @@ public final class Pulse {
   }
 
   /** Whether a peer is suspected, or was within the longest limit. */
-  boolean wasSuspected(String peerId) {
+  public boolean wasSuspected(String peerId) {
     PeerPulse peer = peers.get(peerId);
     return peer != null
         && running
@@ -262,14 +262,14 @@ public final class Pulse {
   }
 
   /** Null if the peer has told none for the group. */
-  @Nullable Vacancy vacancyAt(String peerId, UUID group) {
+  public @Nullable Vacancy vacancyAt(String peerId, UUID group) {
     PeerPulse peer = peers.get(peerId);
     return (peer == null ? List.<Vacancy>of() : peer.vacancies)
         .stream().filter(each -> each.group().equals(group)).findAny().orElse(null);
   }
 
   /** Replaces this node's vacancies, and tells all peers at once. For one thread. */
-  void tell(List<Vacancy> own) {
+  public void tell(List<Vacancy> own) {
     if (!own.equals(vacancies)) {
       vacancies = List.copyOf(own);
       thread.execute(() -> {

@@ -1,4 +1,4 @@
-/** The pulse between nodes, and the elections that follow when a leader's pulse stops. */
+/** The one signal of life between nodes. */
 @NullMarked
 package io.silkkv.raftsm.pulse;
 

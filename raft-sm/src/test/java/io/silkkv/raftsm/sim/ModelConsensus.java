@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.sim;
 
 import io.silkkv.raftsm.consensus.Consensus;
+import io.silkkv.raftsm.consensus.Elections;
 import io.silkkv.raftsm.consensus.LeaderCheck;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.group.ShardSetFiles;
@@ -10,7 +11,6 @@ import io.silkkv.raftsm.member.GroupSpec;
 import io.silkkv.raftsm.member.IncarnationCheck;
 import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
-import io.silkkv.raftsm.pulse.Elections;
 import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Rest;

@@ -2,6 +2,7 @@ package io.silkkv.raftsm.sim;
 
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.consensus.Elections;
 import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.RaftGroup;
@@ -20,7 +21,6 @@ import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.RaftSettings;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.propose.ProposalException;
-import io.silkkv.raftsm.pulse.Elections;
 import io.silkkv.raftsm.pulse.Liveness;
 import io.silkkv.raftsm.pulse.Vacancy;
 import io.silkkv.raftsm.runtime.Threads;

@@ -1,7 +1,7 @@
 package io.silkkv.raftsm.ratis.transport;
 
+import io.silkkv.raftsm.consensus.Elections;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.pulse.Elections;
 import io.silkkv.raftsm.pulse.Vacancy;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;

@@ -1,8 +1,8 @@
 package io.silkkv.raftsm.ratis.transport;
 
+import io.silkkv.raftsm.consensus.Elections;
 import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.consensus.StallDetector;
-import io.silkkv.raftsm.pulse.Elections;
 import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.runtime.Threads;
 import java.time.Duration;

@@ -1,7 +1,8 @@
-package io.silkkv.raftsm.pulse;
+package io.silkkv.raftsm.consensus;
 
-import io.silkkv.raftsm.consensus.LeaderMonitor;
-import io.silkkv.raftsm.consensus.Leadership;
+import io.silkkv.raftsm.pulse.Liveness;
+import io.silkkv.raftsm.pulse.Pulse;
+import io.silkkv.raftsm.pulse.Vacancy;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,6 +46,9 @@ public final class Elections implements Pulse.Listener {
   private static final long MIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private static final int POLLS_PER_WAIT = 32;
+
+  /** How long a majority waits for the other voters. They are two ticks behind at most. */
+  private static final long LAST_VOTER_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
   /** Before the third campaign in a row. It doubles with each further one. */
   private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -121,7 +125,8 @@ public final class Elections implements Pulse.Listener {
     List<Seat> troubled = seats.values().stream().filter(Seat::isTroubled).toList();
     long now = nanoTime.getAsLong();
     if (!troubled.isEmpty()) {
-      long pause = Math.clamp((now - newsAt) / POLLS_PER_WAIT, MIN_POLL_NANOS, Pulse.PERIOD_NANOS);
+      long pause =
+          Math.clamp((now - newsAt) / POLLS_PER_WAIT, MIN_POLL_NANOS, Pulse.PERIOD.toNanos());
       poll = thread.schedule(round, pause, TimeUnit.NANOSECONDS);
     }
     Map<Seat, Vacancy> vacant = new LinkedHashMap<>();
@@ -210,7 +215,7 @@ public final class Elections implements Pulse.Listener {
               .allMatch(
                   peer -> agreeing.containsKey(peer) || pulse.liveness(peer) == Liveness.SUSPECT);
       if (!campaigning
-          && (knowsAll || now - agreedAt >= 2 * Pulse.TICK_NANOS)
+          && (knowsAll || now - agreedAt >= LAST_VOTER_NANOS)
           && best(agreeing).equals(view.self())
           && now - campaignedAt >= backoff(own.term())) {
         campaign(own.term());

@@ -238,7 +238,15 @@ class ElectionsTest {
         cluster.host(other).kill();
         start(other);
       }
-      case 4 -> world.refusePulses(leader, world.between(50, 500));
+      case 4 -> {
+        // A firewall that resets connections: the leader lives, and hears of no successor.
+        world.mendLinks();
+        world.run(Duration.ofSeconds(2));
+        String now = leaders(world.any(GROUPS)).findAny().orElse(leader);
+        world.refusePulses(now, world.between(50, 500));
+        nodes.forEach(peer -> world.cut(peer, now));
+        nodes.forEach(peer -> world.cut(now, peer));
+      }
       default -> world.mendLinks();
     }
   }

@@ -167,6 +167,42 @@ class ElectionsTest {
   }
 
   @Test
+  void anOutageOfAllLinksDeposesNobodyThoughTheLeadersComeBackLast() throws IOException {
+    found(3);
+    long before = terms();
+
+    nodes.forEach(from -> nodes.forEach(to -> world.cut(from, to)));
+    world.run(Duration.ofMillis(600));
+    world.mendLinks();
+    nodes.forEach(peer -> world.cut("n1", peer));
+    world.run(Duration.ofMillis(200));
+    world.mendLinks();
+    world.run(Duration.ofSeconds(3));
+
+    assertThat(terms()).isEqualTo(before);
+  }
+
+  @Test
+  void aVoteThatIsSplitIsRepeatedAtOnce() throws IOException {
+    found(3);
+    // Each voter tells its vacancy, and gets one more entry before it hears the other's.
+    world.separate("n2", "n3", Duration.ofMillis(60));
+    world.separate("n1", "n2", Duration.ofMillis(80));
+    world.separate("n1", "n3", Duration.ofMillis(80));
+    settle();
+    world.every(() -> Duration.ofMillis(10), this::write);
+    world.run(Duration.ofMillis(200));
+    long before = terms();
+
+    world.refusePulses("n1", Duration.ofSeconds(1));
+    world.run(Duration.ofMillis(20));
+    cluster.host("n1").kill();
+
+    assertThat(cluster.await(this::othersLead)).isLessThan(Duration.ofMillis(700));
+    assertThat(terms()).isGreaterThan(before + GROUPS.size());
+  }
+
+  @Test
   void aPauseThatEndsAroundTheLimitLeavesNoGroupWaitingForATimer() throws IOException {
     found(3);
     for (int millis = 190; millis <= 270; millis += 10 * Rounds.stride()) {

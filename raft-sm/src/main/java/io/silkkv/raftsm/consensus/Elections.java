@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A voter that has promised a lease neither tells a vacancy nor campaigns. Safety needs no
  *       more: vacancies may be wrong, late or lost.
- *   <li>No voter raises its term on its own suspicion.
+ *   <li>No voter begins an election on its own suspicion. Like the target of a transfer, it repeats
+ *       one that a voter leaves unanswered.
  *   <li>A voter that a candidate has asked leaves it all the time that it needs, until that
  *       candidate gives up or is suspected.
  * </ol>
@@ -147,6 +148,7 @@ public final class Elections implements Pulse.Listener {
     private final LeaderMonitor monitor;
     private final Voter voter;
     private volatile boolean campaigning;
+    private volatile long campaignTerm = -1;
     private volatile long campaignedAt = nanoTime.getAsLong();
 
     /** The term in which a majority has last agreed, and since when. */
@@ -183,8 +185,11 @@ public final class Elections implements Pulse.Listener {
       return own != null && isFree(own.term()) ? own : null;
     }
 
+    /** One that has lost waits for no rival, or two that split the vote would wait for ever. */
     private boolean isFree(long term) {
-      return monitor.mayVote() && monitor.candidates(term).stream().allMatch(c -> isOut(c, term));
+      return monitor.mayVote()
+          && (term == campaignTerm
+              || monitor.candidates(term).stream().allMatch(c -> isOut(c, term)));
     }
 
     private boolean isOut(String candidate, long term) {
@@ -198,7 +203,8 @@ public final class Elections implements Pulse.Listener {
       voters.addAll(view.previousPeers());
       for (String peer : voters) {
         Vacancy told = pulse.vacancyAt(peer, group);
-        if (told != null && told.term() == own.term()) {
+        // After an outage of all links, the leader's may just be the last to come back.
+        if (told != null && told.term() == own.term() && !pulse.wasSuspected(peer)) {
           agreeing.put(peer, told);
         }
       }
@@ -211,9 +217,7 @@ public final class Elections implements Pulse.Listener {
       }
       // Voters that know different majorities would choose two candidates.
       boolean knowsAll =
-          voters.stream()
-              .allMatch(
-                  peer -> agreeing.containsKey(peer) || pulse.liveness(peer) == Liveness.SUSPECT);
+          voters.stream().allMatch(peer -> agreeing.containsKey(peer) || pulse.wasSuspected(peer));
       if (!campaigning
           && (knowsAll || now - agreedAt >= LAST_VOTER_NANOS)
           && best(agreeing).equals(view.self())
@@ -240,6 +244,7 @@ public final class Elections implements Pulse.Listener {
       campaigns.execute(() -> {
         try {
           if (voter.campaign(term, () -> isTroubled() && isFree(term))) {
+            campaignTerm = term + 1;
             campaignedAt = nanoTime.getAsLong();
           }
         } finally {

@@ -294,9 +294,8 @@ public final class ReadGate {
         }
         proof = p;
       }
-      if (wantsLease()) {
-        promises = computeProof(FollowerAcks::newestPromised);
-      }
+      // Old promises must not stay: the voters may change before a lease is wanted again.
+      promises = wantsLease() ? computeProof(FollowerAcks::newestPromised) : null;
     }
     pendingReads.onAcknowledged(acks, ticket);
   }

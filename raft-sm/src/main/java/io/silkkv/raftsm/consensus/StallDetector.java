@@ -137,7 +137,7 @@ public final class StallDetector {
     this.limitMillis = Math.max(MIN_MILLIS, electionTimeout.toMillis() * 7 / 10);
     this.failoverMillis = 3 * Math.max(1_000, electionTimeout.toMillis());
     // A longer pause was a real stall, and must not delay the answer to the next one.
-    this.own = new IndexPauses(4 * limitMillis);
+    this.own = new IndexPauses(Math.max(1_000, electionTimeout.toMillis()));
     this.replication = new IndexPauses(4 * limitMillis);
   }
 

@@ -134,6 +134,7 @@ public final class RaftTransport {
                 this::refusesAll,
                 this::votesForbidden,
                 group -> ask(group, StallDetector::isDiskStalled),
+                this::term,
                 this::ledTerm,
                 this::isTakingOffice,
                 this::leaderMonitor,
@@ -357,9 +358,14 @@ public final class RaftTransport {
     backlog.receiveOnlyIf(diskTakes);
   }
 
-  private long ledTerm(RaftGroupId group) {
+  private long term(RaftGroupId group) {
     RaftServer.Division found = division(group);
-    long term = found == null ? -1 : found.getInfo().getCurrentTerm();
+    return found == null ? -1 : found.getInfo().getCurrentTerm();
+  }
+
+  private long ledTerm(RaftGroupId group) {
+    long term = term(group);
+    RaftServer.Division found = division(group);
     // Asked after the term: it only grows, and a leader loses the leadership when it does.
     return found != null && found.getInfo().isLeader() ? term : -1;
   }

@@ -90,6 +90,7 @@ final class VoteGuard implements ServerInterceptor {
    * @param forbidden whether this node votes for nobody in a group
    * @param stalled whether this node has given up the leadership, and its disk is still stalled.
    *     Ratis would block under its lock on any request, in order to store the new term
+   * @param term this node's; -1 when the group is not here
    * @param ledTerm the term in which this node leads a group now; -1 when it does not
    * @param takingOffice whether this node is elected, and has not applied its first entry yet
    * @param leaderMonitor has the leader's last request. The library's own time of last contact does
@@ -104,6 +105,7 @@ final class VoteGuard implements ServerInterceptor {
       Predicate<RaftGroupId> absent,
       Predicate<RaftGroupId> forbidden,
       Predicate<RaftGroupId> stalled,
+      ToLongFunction<RaftGroupId> term,
       ToLongFunction<RaftGroupId> ledTerm,
       Predicate<RaftGroupId> takingOffice,
       Function<RaftGroupId, LeaderMonitor> leaderMonitor,
@@ -301,7 +303,12 @@ final class VoteGuard implements ServerInterceptor {
     }
     // Noted before the library answers, so never later than the leader counts on it.
     if (message instanceof AppendEntriesRequestProto append) {
-      note(request, append.getLeaderTerm(), !request.getToLeader());
+      // A request of a past term is rejected, and so counts for no lease.
+      long term = append.getLeaderTerm();
+      note(
+          request,
+          term,
+          !request.getToLeader() && term >= groups.term().applyAsLong(group(request)));
     } else if (message instanceof InstallSnapshotRequestProto install) {
       note(request, install.getLeaderTerm(), false);
     }

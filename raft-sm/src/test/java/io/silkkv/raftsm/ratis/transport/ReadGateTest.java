@@ -176,11 +176,11 @@ class ReadGateTest {
     wantsLease = false;
     pass(500);
     roundTrip("b");
+    assertThat(gate.leaseHeld()).isFalse();
+    long late = send("c");
     wantsLease = true;
-    roundTrip("c");
-    wantsLease = false;
-    pass(799);
-    roundTrip("b");
+    pass(299);
+    reply("c", late, AppendResult.SUCCESS);
     assertThat(gate.leaseHeld()).isTrue();
     pass(1);
     assertThat(gate.leaseHeld()).isFalse();

@@ -58,6 +58,7 @@ class VoteGuardTest {
   private boolean asksForPromise = true;
   private volatile boolean abdicated;
   private volatile boolean takingOffice;
+  private volatile long ownTerm = 5;
   private volatile long ledTerm = -1;
   private volatile Runnable whileVoting = () -> {};
   private final LeaderMonitor leaderMonitor = new LeaderMonitor(PROMISE, clock.get(), clock::get);
@@ -74,6 +75,7 @@ class VoteGuardTest {
                 group -> absent,
                 group -> forbidden,
                 group -> abdicated,
+                group -> ownTerm,
                 group -> ledTerm,
                 group -> takingOffice,
                 group -> leaderMonitor,
@@ -253,6 +255,14 @@ class VoteGuardTest {
 
     append("later", 6);
     assertThat(vote("c", false).getTerm()).isEqualTo(10);
+  }
+
+  @Test
+  void aLeaderThatReturnsAfterItsTermGetsNoPromise() throws Exception {
+    ownTerm = 6;
+    append("l", 5);
+
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
   }
 
   @Test

@@ -114,11 +114,15 @@ class FailoverClientTest extends TransactionFixture {
     var _ = watch.listen(event -> changes.addAndGet(event.changes().size()));
     // Each node in turn, since the client chooses where it watches.
     for (SimulatedNode node : cluster.nodes) {
+      // A simulated stream never recovers from a cut, and ends only with its keepalive.
+      world.run(Duration.ofSeconds(10));
       SimulatedNode leader = settle();
       if (!leader.equals(node)) {
         await(transfer(leader, node));
-        settle();
+        load(Duration.ofMillis(200));
+        lastEnd();
       }
+      assertThat(cluster.leaderOf(2)).hasValue(node);
       changes.set(0);
       deafen(node);
       time(() -> client.put("a-watched", node.name));

@@ -192,8 +192,7 @@ public final class Forwarder implements AutoCloseable {
         .filter(entry -> entry.getValue().isAwaited())
         .filter(entry -> entry.getValue().isSilent() || isSuspected(entry.getKey().nodeId()))
         .sorted(Map.Entry.comparingByKey(Route.ORDER))
-        .forEach(
-            entry -> entry.getValue().recall(shard -> isBypassed(entry.getKey().nodeId(), shard)));
+        .forEach(entry -> entry.getValue().recall(shard -> isBypassed(entry.getKey(), shard)));
   }
 
   private boolean isSuspected(String peer) {
@@ -222,14 +221,15 @@ public final class Forwarder implements AutoCloseable {
    * Silence alone proves nothing: a healthy relay is silent too while its calls wait for locks. Nor
    * does a lost pulse, which may be a fault of the Raft port alone.
    */
-  private boolean isBypassed(String peer, Shard shard) {
+  private boolean isBypassed(Route route, Shard shard) {
+    String peer = route.nodeId();
     PeerStream small = stream(peer, TrafficClass.SHORT);
     boolean suspected = isSuspected(peer);
     String leader = leaders.knows(shard) ? leaders.leaderOf(shard) : null;
     if (suspected && leader != null && !leader.equals(peer)) {
       return true;
     }
-    if (!suspected || small.isSilentFor(BRIEF_NANOS)) {
+    if (stream(peer, route.link()).isSilentFor(BRIEF_NANOS)) {
       relays.probe(shard);
     }
     String relay = relayOf(shard);

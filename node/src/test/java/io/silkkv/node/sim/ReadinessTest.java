@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -143,6 +144,25 @@ class ReadinessTest extends SettingsFixture {
     world.run(Duration.ofSeconds(10));
     assertThat(told.get(victim.name)).containsExactly(SERVING, NOT_SERVING, SERVING);
     assertOnlyTheseChanged(victim.name);
+  }
+
+  @Tag("soak")
+  @Test
+  void aClientPortThatIsDeadForAllIsNoCutLink() {
+    startWatched(3);
+    for (SimulatedNode victim : cluster.nodes) {
+      world.run(Duration.ofSeconds(20));
+      List<SimulatedNode> others =
+          cluster.nodes.stream().filter(node -> !node.equals(victim)).toList();
+      others.forEach(other -> world.cutClientPort(other.name, victim.name));
+
+      world.run(Duration.ofSeconds(20));
+
+      assertThat(others)
+          .allSatisfy(
+              other -> assertThat(statusOf(other).getHealth().getCutOffFromList()).isEmpty());
+      world.mendLinks();
+    }
   }
 
   @Test

@@ -22,10 +22,19 @@ import org.jspecify.annotations.Nullable;
  * the {@link ClusterView}.
  */
 final class ClientPort {
-  private static final int ROUNDS_PER_PROBE = 4;
+  /** How much depends on a port, and so how often it is probed while it works. */
+  enum Need {
+    /** Another node misses its answers. */
+    DOUBTED(1),
+    USED(4),
+    UNUSED(20);
 
-  /** For a port that nothing depends on at present. */
-  private static final int ROUNDS_PER_RARE_PROBE = 5 * ROUNDS_PER_PROBE;
+    private final int roundsPerProbe;
+
+    Need(int roundsPerProbe) {
+      this.roundsPerProbe = roundsPerProbe;
+    }
+  }
 
   /** After so many rounds without the answer to a probe, the node counts as silent. */
   private static final int PATIENCE_ROUNDS = 4;
@@ -85,10 +94,9 @@ final class ClientPort {
    * Ends a round, and begins the next.
    *
    * @param byPulse null unless the pulse brings reports
-   * @param needed whether calls or readiness depend on the port
    * @return null if the node has not been heard in this round
    */
-  @Nullable Heard round(@Nullable Heard byPulse, boolean needed) {
+  @Nullable Heard round(@Nullable Heard byPulse, Need need) {
     boolean doubted = byPulse == null || slow || unanswered > 0 || !works;
     Heard heard = doubted ? answer : byPulse;
     answer = null;
@@ -97,8 +105,8 @@ final class ClientPort {
     if (byPulse != null) {
       status = null;
     }
-    rounds = (rounds + 1) % ROUNDS_PER_RARE_PROBE;
-    if (doubted || rounds % (needed ? ROUNDS_PER_PROBE : ROUNDS_PER_RARE_PROBE) == 0) {
+    rounds = (rounds + 1) % Need.UNUSED.roundsPerProbe;
+    if (doubted || rounds % need.roundsPerProbe == 0) {
       probe();
     }
     return heard;

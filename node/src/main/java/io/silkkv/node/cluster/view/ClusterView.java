@@ -2,6 +2,7 @@ package io.silkkv.node.cluster.view;
 
 import io.silkkv.node.cluster.map.ShardMapHolder;
 import io.silkkv.node.cluster.peer.PeerClient;
+import io.silkkv.node.cluster.view.ClientPort.Need;
 import io.silkkv.node.cluster.view.PulseReports.Report;
 import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.runtime.PeriodicTask;
@@ -13,7 +14,9 @@ import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PeerReport;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,6 +66,7 @@ public final class ClusterView {
 
   // Below: confined to the thread.
   private List<String> neighbours = List.of();
+  private List<String> closedPorts = List.of();
   private Predicate<String> wanted = _ -> false;
   private @Nullable Choice choice;
   private PeerReport own = PeerReport.getDefaultInstance();
@@ -165,7 +169,10 @@ public final class ClusterView {
   public void report(NodeStatus status, DelayReport delays) {
     boolean changed = !status.equals(ownStatus);
     int recoveries = maps.map().recoveries();
-    if (!changed && recoveries == own.getRecoveries() && delays.equals(own.getDelays())) {
+    if (!changed
+        && recoveries == own.getRecoveries()
+        && delays.equals(own.getDelays())
+        && closedPorts.equals(own.getClosedPortsList())) {
       return;
     }
     own =
@@ -173,6 +180,7 @@ public final class ClusterView {
             .setStatus(changed ? status.toByteString() : own.getStatus())
             .setDelays(delays)
             .setRecoveries(recoveries)
+            .addAllClosedPorts(closedPorts)
             .build();
     sources().pulse.publish(own.toByteArray());
     if (changed) {
@@ -189,14 +197,27 @@ public final class ClusterView {
   public void round(boolean resting) {
     Sources from = sources();
     choose(from);
+    Set<String> doubted = new HashSet<>();
+    for (Peer peer : peers.values()) {
+      Report report = from.reports.of(peer.peerId);
+      doubted.addAll(report == null ? List.of() : report.message().getClosedPortsList());
+    }
+
+    List<String> closed = new ArrayList<>();
     peers.forEach((node, peer) -> {
       Report report = from.reports.of(peer.peerId);
+      Need used = !resting || wanted.test(node) ? Need.USED : Need.UNUSED;
       peer.heard =
-          peer.port.round(report == null ? null : report.heard(), !resting || wanted.test(node));
+          peer.port.round(
+              report == null ? null : report.heard(), doubted.contains(node) ? Need.DOUBTED : used);
+      if (report != null && peer.port.owes()) {
+        closed.add(node);
+      }
       if (peer.heard != null && !peer.port.owes()) {
         heardAt.put(node, report == null ? nanoTime.getAsLong() : report.echoedAt());
       }
     });
+    closedPorts = closed;
     refresh();
   }
 

@@ -3,6 +3,7 @@ package io.silkkv.node.cluster.view;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.node.cluster.view.ClientPort.Need;
 import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.NodeStatus;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ class ClientPortTest {
   private Heard rounds(int count, Heard byPulse, long answerMillis) {
     Heard heard = null;
     for (int i = 0; i < count; i++) {
-      heard = port.round(byPulse, true);
+      heard = port.round(byPulse, Need.USED);
       now += TimeUnit.MILLISECONDS.toNanos(answerMillis);
       probes.forEach(probe -> probe.complete(BY_PROBE));
     }
@@ -72,9 +73,9 @@ class ClientPortTest {
   @Test
   void thePulseDoesNotHideASilentPortAndALateFailureNotAMendedOne() {
     for (int i = 0; i < 8; i++) {
-      var _ = port.round(BY_PULSE, true);
+      var _ = port.round(BY_PULSE, Need.USED);
     }
-    assertThat(port.round(BY_PULSE, true)).isNull();
+    assertThat(port.round(BY_PULSE, Need.USED)).isNull();
     assertThat(port.answers()).isFalse();
 
     probes.getLast().complete(BY_PROBE);

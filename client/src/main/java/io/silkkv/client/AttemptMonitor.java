@@ -73,9 +73,11 @@ final class AttemptMonitor {
 
   /** The time without a sign of life after which an open connection is quiet. */
   long quietNanos(Attempt attempt, long now) {
-    return Math.max(
-        attempt.operation().attemptNanos(options) / QUIET_PART,
-        QUIET_LATENCIES * attempt.window().latencyNanos(now));
+    // A short attempt timeout is for finding dead nodes. A sound one has hiccups all the same.
+    long usual =
+        Math.max(
+            attempt.operation().attemptNanos(options), KvClientBuilder.ATTEMPT_TIMEOUT.toNanos());
+    return Math.max(usual / QUIET_PART, QUIET_LATENCIES * attempt.window().latencyNanos(now));
   }
 
   /** How long a call waits before the client doubts its route. */

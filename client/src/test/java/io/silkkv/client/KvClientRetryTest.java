@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class KvClientRetryTest {
   private final FakeCluster cluster = new FakeCluster(3, "m");
-  private final KvClient client = cluster.client().attemptTimeout(Duration.ofMillis(300)).build();
+  private final KvClient client = cluster.client().build();
   private final AtomicLong nanos = new AtomicLong();
 
   /** While its clock stands still, only a backoff beyond the deadline ends a call. */
@@ -85,7 +85,9 @@ class KvClientRetryTest {
       return FakeCluster.NO_REPLY;
     });
 
-    client.put("counter", "1");
+    try (KvClient hasty = cluster.client().attemptTimeout(Duration.ofMillis(300)).build()) {
+      hasty.put("counter", "1");
+    }
 
     assertThat(calls).hasValueGreaterThan(1);
     assertThat(cluster.applied()).isEqualTo(1);

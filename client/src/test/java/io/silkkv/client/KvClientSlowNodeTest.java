@@ -83,7 +83,7 @@ class KvClientSlowNodeTest {
   @ValueSource(ints = {50, 450, 800, 1100})
   void callsWithShortDeadlinesLeaveASilentLeaderAfterOneAttemptTimeout(int deadlineMillis) {
     KvClient hasty = client.withDeadline(Duration.ofMillis(deadlineMillis));
-    leader.silent(true);
+    silenceTheLeaderAndHoldScouts();
     for (int waited = 0; waited <= 2000; waited += deadlineMillis) {
       CompletableFuture<?> put = putAtLeader(hasty, "k" + waited);
       pass(deadlineMillis);
@@ -95,7 +95,7 @@ class KvClientSlowNodeTest {
 
   @Test
   void callsThatAreCancelledEarlyLeaveASilentLeaderToo() {
-    leader.silent(true);
+    silenceTheLeaderAndHoldScouts();
     for (int waited = 0; waited <= 2000; waited += 100) {
       CompletableFuture<?> put = putAtLeader(client, "k" + waited);
       pass(100);
@@ -104,6 +104,12 @@ class KvClientSlowNodeTest {
     }
 
     assertTheNextCallIsServedElsewhere();
+  }
+
+  /** A scout that is served would leave the leader sooner. */
+  private void silenceTheLeaderAndHoldScouts() {
+    leader.silent(true);
+    cluster.script((node, call) -> call.hasWrite() ? FakeCluster.NO_REPLY : null);
   }
 
   private void assertTheNextCallIsServedElsewhere() {

@@ -14,6 +14,7 @@ import io.silkkv.node.boot.StartException;
 import io.silkkv.node.boot.StartSteps;
 import io.silkkv.node.boot.warmup.CompilerPriority;
 import io.silkkv.node.cluster.incarnation.FirstStart;
+import io.silkkv.node.cluster.map.ReplicaDirectory;
 import io.silkkv.node.cluster.map.ShardMapHolder;
 import io.silkkv.node.net.tls.TlsWatch;
 import io.silkkv.node.net.transport.ClientConnections;
@@ -226,6 +227,10 @@ public final class KvNode implements AutoCloseable {
   /** For a node that has its process to itself. */
   void putCallsBeforeCompilers() {
     CompilerPriority.start(core.loop(), machine.idleCpu());
+  }
+
+  ReplicaDirectory replicas() {
+    return core.replicas();
   }
 
   /** The shard map, as far as this node knows it. */

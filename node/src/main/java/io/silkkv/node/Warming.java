@@ -37,7 +37,7 @@ final class Warming {
           new Quorums(config.self().id(), maps.map(), urgent, new PeerClient(channels), nanoTime),
           (starter, faults) -> {
             KvNode node = KvNode.start(starter, faults, nanoTime);
-            return new WarmUp.Started(node.ready(), node::map, node::close);
+            return new WarmUp.Started(node.ready(), node::map, node.replicas(), node::close);
           });
     }
   }

@@ -1,6 +1,7 @@
 package io.silkkv.node.boot.warmup;
 
 import io.silkkv.engine.io.PrivateDirectories;
+import io.silkkv.node.cluster.map.ReplicaDirectory;
 import io.silkkv.node.platform.config.NodeConfig;
 import io.silkkv.node.platform.fault.FaultHandler;
 import io.silkkv.router.ShardMap;
@@ -44,7 +45,11 @@ public final class WarmUp {
   }
 
   /** A node of the warm-up cluster. */
-  public record Started(CompletableFuture<Void> ready, Supplier<ShardMap> map, Runnable close) {}
+  public record Started(
+      CompletableFuture<Void> ready,
+      Supplier<ShardMap> map,
+      ReplicaDirectory replicas,
+      Runnable close) {}
 
   public WarmUp(Path dataDirectory, LongSupplier nanoTime) {
     this.scratch = dataDirectory.resolve(DIRECTORY);

@@ -4,6 +4,7 @@ import io.silkkv.node.platform.config.Capacity;
 import io.silkkv.node.platform.config.NodeConfig;
 import io.silkkv.node.platform.config.NodeConfigLoader;
 import io.silkkv.node.platform.fault.FaultHandler;
+import io.silkkv.raftsm.replica.LocalGroup;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -138,6 +139,19 @@ final class WarmUpCluster implements AutoCloseable {
 
   ShardMap map() {
     return nodes.get(0).map().get();
+  }
+
+  /** Gives each leadership to the other node. */
+  CompletableFuture<Void> swapLeaders() {
+    List<LocalGroup> led =
+        nodes.stream()
+            .flatMap(node -> node.replicas().groups().stream())
+            .filter(LocalGroup::leads)
+            .toList();
+    return CompletableFuture.allOf(
+        led.stream()
+            .map(group -> group.handOver(group.successors()))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   /** All at once: one after the other, each would wait for the rest. */

@@ -6,7 +6,6 @@ import io.grpc.stub.StreamObserver;
 import io.silkkv.node.net.transport.Dialer;
 import io.silkkv.router.Shard;
 import io.silkkv.router.tls.NodeTls;
-import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Mutation;
@@ -16,7 +15,6 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.StreamResponse;
-import io.silkkv.v1.TransferLeadershipRequest;
 import io.silkkv.v1.WriteRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +22,7 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -91,7 +89,7 @@ final class WarmUpLoad implements AutoCloseable {
       for (; message < MESSAGES && !over.getAsBoolean(); message++) {
 
         if (message % MESSAGES_PER_LEADER == 1 && message < TRANSFERS * MESSAGES_PER_LEADER) {
-          load.transferDuring(message);
+          load.transferDuring(message, over);
         }
         load.send(load.message(message));
       }
@@ -111,7 +109,7 @@ final class WarmUpLoad implements AutoCloseable {
     long acknowledged = lastWrite + 1;
     StreamRequest.Builder message = StreamRequest.newBuilder();
     for (int i = 0; i < (kind == 0 ? PACKED : 1); i++) {
-      ByteString key = key(random.nextInt(KEYS));
+      ByteString key = ByteString.copyFromUtf8("key" + random.nextInt(KEYS));
       Shard shard = cluster.map().find(key);
       RequestHeader.Builder sent =
           RequestHeader.newBuilder()
@@ -144,26 +142,16 @@ final class WarmUpLoad implements AutoCloseable {
                     Mutation.Put.newBuilder().setKey(key).setValue(ByteString.copyFrom(value))));
   }
 
-  /** A put and a get meet a change of leader, as calls do in a failover. */
-  private void transferDuring(int number) throws InterruptedException {
-    int next = (leader + 1) % channels.size();
-    Future<?> transfer =
-        AdminGrpc.newFutureStub(channels.get(leader))
-            .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-            .transferLeadership(
-                TransferLeadershipRequest.newBuilder()
-                    .setShardId(cluster.map().find(key(0)).shardId())
-                    .setTargetNodeId(WarmUpCluster.NAME + next)
-                    .build());
-    for (int i = 0; !transfer.isDone(); i++) {
+  /** Puts and gets meet a change of leader, as they do in a failover. */
+  private void transferDuring(int number, BooleanSupplier over) throws InterruptedException {
+    int next = (leader + 1) % streams.size();
+    CompletableFuture<Void> transfers = cluster.swapLeaders();
+    for (int i = 0; !transfers.isDone() && !over.getAsBoolean(); i++) {
       send(message(number + i));
     }
-    // If it was refused, then most likely because that node leads already.
-    leader = next;
-  }
-
-  private static ByteString key(int number) {
-    return ByteString.copyFromUtf8("key" + number);
+    if (!transfers.isCompletedExceptionally()) {
+      leader = next;
+    }
   }
 
   /** After any error it tries the next node, which may lead. */

@@ -204,6 +204,7 @@ public final class HostCluster implements AutoCloseable {
                 .build());
   }
 
+  /** Without a target, the leader only steps down. */
   public RaftClientReply transfer(String from, String to) throws IOException {
     return hosts
         .get(from)
@@ -214,7 +215,7 @@ public final class HostCluster implements AutoCloseable {
                 RaftPeerId.valueOf(from),
                 group(),
                 callId.incrementAndGet(),
-                RaftPeerId.valueOf(to),
+                RaftPeerId.getRaftPeerId(to),
                 5_000));
   }
 

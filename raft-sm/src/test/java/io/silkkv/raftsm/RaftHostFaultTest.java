@@ -2,6 +2,7 @@ package io.silkkv.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.raftsm.options.RaftSettings;
 import io.silkkv.raftsm.ratis.RaftHost;
 import java.io.File;
 import java.io.IOException;
@@ -186,7 +187,7 @@ class RaftHostFaultTest {
         Files.createDirectories(draft(cluster, name).resolve("full"));
       }
       cluster.stop(leader);
-      // Each has stood for election at least once, in vain.
+      // Each has stood for election again and again, in vain.
       Map<String, Long> failures = new HashMap<>();
       Awaitility.await()
           .untilAsserted(() ->
@@ -196,7 +197,7 @@ class RaftHostFaultTest {
                               cluster.division(name).getInfo().getCurrentTerm()
                                   - failures.computeIfAbsent(
                                       name, n -> cluster.division(n).getInfo().getCurrentTerm()))
-                          .isPositive()));
+                          .isGreaterThan(1)));
       for (String name : left) {
         Files.delete(draft(cluster, name).resolve("full"));
         Files.delete(draft(cluster, name));
@@ -204,6 +205,37 @@ class RaftHostFaultTest {
 
       assertThat(cluster.write(cluster.awaitLeader(), "b").isSuccess()).isTrue();
       assertThat(cluster.fatals()).isEmpty();
+    }
+  }
+
+  /** Nobody is suspected, so only timers begin elections, and these fail on their own threads. */
+  @Tag("soak")
+  @Test
+  void electionsThatTheTimerHasBegunInVainBeginAgainToo() throws Exception {
+    RaftSettings quick =
+        TestSettings.withElectionTimeouts(
+            RaftSettings.defaults(), Duration.ofMillis(500), Duration.ofMillis(750));
+    try (HostCluster cluster = new HostCluster(directory, quick).startAll()) {
+      String leader = cluster.awaitLeader();
+      assertThat(cluster.write(leader, "a").isSuccess()).isTrue();
+      for (String name : cluster.names()) {
+        awaitApplied(cluster, name, 1);
+        Files.createDirectories(draft(cluster, name).resolve("full"));
+      }
+      long term = cluster.division(leader).getInfo().getCurrentTerm();
+
+      var _ = cluster.transfer(leader, null);
+
+      // One failure of each would take three terms.
+      Awaitility.await()
+          .until(() ->
+              cluster.names().stream()
+                  .anyMatch(name -> cluster.division(name).getInfo().getCurrentTerm() > term + 3));
+      for (String name : cluster.names()) {
+        Files.delete(draft(cluster, name).resolve("full"));
+        Files.delete(draft(cluster, name));
+      }
+      assertThat(cluster.write(cluster.awaitLeader(), "b").isSuccess()).isTrue();
     }
   }
 

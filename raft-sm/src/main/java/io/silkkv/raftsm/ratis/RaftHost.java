@@ -33,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -70,9 +69,6 @@ public final class RaftHost implements AutoCloseable {
   /** A replica that was removed may hear of it from the Raft library first. */
   private static final int UNEXPECTED_POLLS = 30;
 
-  /** Elections that wait; beyond it they are found again later. */
-  private static final int QUEUED_TASKS = 256;
-
   private static final long ADD_TIMEOUT_SECONDS = 300;
 
   private final RaftServer server;
@@ -80,8 +76,6 @@ public final class RaftHost implements AutoCloseable {
   private final RaftTransport transport;
   private final ReplicaListener listener;
   private final ScheduledExecutorService watcher;
-  private final ExecutorService elections;
-  private final DeadElections deadElections;
   private final AtomicLong callId = new AtomicLong();
   private final AtomicBoolean closing = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -108,8 +102,6 @@ public final class RaftHost implements AutoCloseable {
     this.transport = transport;
     this.listener = listener;
     this.watcher = Threads.timer(server.getId() + "-raft-watcher", 1);
-    this.elections = Threads.pool(Threads.named(server.getId() + "-elections"), 1, QUEUED_TASKS);
-    this.deadElections = new DeadElections(server, transport, elections);
   }
 
   /** The transport that {@link #start} takes; once per server. */
@@ -394,9 +386,7 @@ public final class RaftHost implements AutoCloseable {
     boolean onPurpose = leaving.contains(id);
     LifeCycle.State state;
     try {
-      RaftServer.Division division = server.getDivision(id);
-      state = division.getInfo().getLifeCycleState();
-      deadElections.poll(division);
+      state = server.getDivision(id).getInfo().getLifeCycleState();
     } catch (IOException e) {
       // Removed since its id was listed.
       LOG.debug("group {} is gone", id, e);
@@ -428,7 +418,6 @@ public final class RaftHost implements AutoCloseable {
     closing.set(true);
     transport.beginClose();
     watcher.shutdownNow();
-    elections.shutdownNow();
   }
 
   @Override

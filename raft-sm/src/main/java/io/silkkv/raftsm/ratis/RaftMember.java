@@ -267,6 +267,7 @@ public final class RaftMember implements GroupMember {
     if (allowed) {
       transport.allowVotes(group);
       elections(LeaderElectionManagementRequest::newResume);
+      transport.electionOmitted(group);
     } else {
       transport.forbidVotes(group);
       Threads.thread("silkkv-vote-ban-" + number(), this::stopElectionsSoon).start();

@@ -17,7 +17,7 @@ final class CountingRegistry implements RatisMetricRegistry {
   private static final class Counter implements LongCounter {
     private final LongAdder sum = new LongAdder();
 
-    /** See {@link RaftMetrics#beforeElectionTimeout}. */
+    /** See {@link RaftMetrics#beforeElectionTimeout} and {@link RaftMetrics#afterElection}. */
     private volatile Runnable check = () -> {};
 
     @Override

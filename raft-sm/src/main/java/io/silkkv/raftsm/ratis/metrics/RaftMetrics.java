@@ -61,6 +61,12 @@ public final class RaftMetrics {
         .forEach(registry -> registry.checkBefore("timeoutCount", check));
   }
 
+  /** Runs a task on the thread of each election of a member, just before that thread ends. */
+  public static void afterElection(RaftGroupMemberId member, Runnable task) {
+    registries(member, "leader_election")
+        .forEach(registry -> registry.checkBefore("electionCount", task));
+  }
+
   private static Stream<CountingRegistry> registries(RaftGroupMemberId member, String component) {
     return MetricRegistries.global().getMetricRegistries().stream()
         .filter(CountingRegistry.class::isInstance)

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * later election it could lead in a term that it has not won, or raise the term of a leader. Alone,
  * it finds either its own candidate or a follower, and a follower's term may rise at any time.
  */
-public final class Campaigns {
+final class Campaigns {
   private Campaigns() {}
 
   /**
@@ -39,7 +39,7 @@ public final class Campaigns {
 
   /** What stands in the way apart from requests of peers; null if nothing does. */
   static @Nullable String obstacle(RaftServer.Division division) {
-    if (hasThread(division)) {
+    if (thread(division) != null) {
       return "this replica's last election has not ended";
     }
     // As a leader, it would count itself for entries that are not on its disk.
@@ -49,13 +49,15 @@ public final class Campaigns {
     return null;
   }
 
-  /** Whether the thread of an election is alive. */
-  public static boolean hasThread(RaftServer.Division division) {
+  /** The thread of an election; null unless one is alive. */
+  static @Nullable Thread thread(RaftServer.Division division) {
     Pattern election =
         Pattern.compile(Pattern.quote(division.getMemberId() + "-LeaderElection") + "\\d+");
     ThreadGroup threads = division.getThreadGroup();
     Thread[] alive = new Thread[threads.activeCount() + 16];
     return Arrays.stream(alive, 0, threads.enumerate(alive))
-        .anyMatch(thread -> election.matcher(thread.getName()).matches());
+        .filter(thread -> election.matcher(thread.getName()).matches())
+        .findAny()
+        .orElse(null);
   }
 }

@@ -63,6 +63,7 @@ record DivisionVoter(RaftServer.Division division, RaftTransport transport)
       LOG.info("{}: a majority has lost its leader, so it campaigns", division.getMemberId());
     } catch (ReflectiveOperationException failure) {
       LOG.warn("{}: its election waits for the timeout", division.getMemberId(), failure);
+      transport.electionOmitted(group());
     }
     return true;
   }

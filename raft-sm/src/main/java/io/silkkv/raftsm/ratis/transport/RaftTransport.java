@@ -66,6 +66,7 @@ public final class RaftTransport {
   private final ApplyBacklog backlog =
       new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
   private final TermGuard terms;
+  private final DeadElections deadElections;
   private final MarkExchange marks = new MarkExchange();
   private final IncarnationGuard incarnation;
   private final TakeoverChecks takeoverChecks;
@@ -100,13 +101,14 @@ public final class RaftTransport {
     this.peerId = peerId;
     this.settings = settings;
     this.lease = new LeaseLength(settings);
-    this.terms = new TermGuard(this::division, settings.electionTimeoutMin());
     this.meter = meter;
     this.events = listener::event;
     this.votes = votes;
     this.tls = tls;
     this.nanoTime = nanoTime;
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
+    this.deadElections = new DeadElections(forbidden::contains, streams);
+    this.terms = new TermGuard(this::division, deadElections::check, settings.electionTimeoutMin());
     this.incarnation = new IncarnationGuard(peerId, listener.incarnation());
     this.takeoverChecks = new TakeoverChecks(peerId, this);
     this.entryStreams = new EntryStreams(this, new QuickReplies(lease, streams));
@@ -304,7 +306,13 @@ public final class RaftTransport {
   public void admit(RaftGroupId group) {
     RaftServer.Division division = division(group);
     if (division != null) {
-      Campaigns.guardTimer(division, () -> terms.obstacleToCampaign(division));
+      Campaigns.guardTimer(
+          division,
+          () ->
+              deadElections.skipsTurn(division)
+                  ? "this replica's last election has failed"
+                  : terms.obstacleToCampaign(division));
+      deadElections.follow(division);
       leaders.add(division, new DivisionLog(division, transfer(group), this, events));
     }
     backlog.started(group);
@@ -395,6 +403,14 @@ public final class RaftTransport {
     forbidden.remove(group);
   }
 
+  /** Ratis may have made a replica a candidate, and has begun no election. Returns at once. */
+  public void electionOmitted(RaftGroupId group) {
+    RaftServer.Division division = division(group);
+    if (division != null) {
+      deadElections.check(division);
+    }
+  }
+
   public boolean votesForbidden(RaftGroupId group) {
     return forbidden.contains(group);
   }
@@ -403,6 +419,7 @@ public final class RaftTransport {
   public void forget(RaftGroupId group) {
     backlog.forget(group);
     leaders.remove(group);
+    deadElections.forget(group);
     gates.remove(group);
     transfers.remove(group);
     probations.remove(group);

@@ -3,6 +3,7 @@ package io.silkkv.raftsm.ratis.transport;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -34,15 +35,21 @@ final class TermGuard implements ServerInterceptor {
   private static final String BUSY = "earlier requests still wait for this node's disk or CPU";
 
   private final Function<RaftGroupId, RaftServer.@Nullable Division> divisions;
+  private final Consumer<RaftServer.Division> electionOmitted;
   private final Duration patience;
   private final ConcurrentMap<RaftGroupId, Replica> replicas = new ConcurrentHashMap<>();
 
   private record Replica(TermGate gate, MemberList members) {}
 
   /**
+   * @param electionOmitted is told of an order to campaign after which no election runs
    * @param patience how long a request waits for those of another term
    */
-  TermGuard(Function<RaftGroupId, RaftServer.@Nullable Division> divisions, Duration patience) {
+  TermGuard(
+      Function<RaftGroupId, RaftServer.@Nullable Division> divisions,
+      Consumer<RaftServer.Division> electionOmitted,
+      Duration patience) {
+    this.electionOmitted = electionOmitted;
     this.divisions = divisions;
     this.patience = patience;
   }
@@ -145,10 +152,13 @@ final class TermGuard implements ServerInterceptor {
           () -> {
             RaftServer.Division division = divisions.apply(group);
             String obstacle = division == null ? null : Campaigns.obstacle(division);
-            if (obstacle == null) {
-              super.onHalfClose();
-            } else {
+            if (obstacle != null) {
               refuse(obstacle);
+              return;
+            }
+            super.onHalfClose();
+            if (division != null && Campaigns.thread(division) == null) {
+              electionOmitted.accept(division);
             }
           });
     }

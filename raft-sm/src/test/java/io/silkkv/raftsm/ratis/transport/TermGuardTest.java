@@ -20,7 +20,7 @@ class TermGuardTest {
   private static final RaftGroupId STALLED = RaftGroupId.valueOf(new UUID(1, 1));
   private static final RaftGroupId OTHER = RaftGroupId.valueOf(new UUID(1, 2));
 
-  private final TermGuard guard = new TermGuard(_ -> null, Duration.ZERO);
+  private final TermGuard guard = new TermGuard(_ -> null, _ -> {}, Duration.ZERO);
   private final List<String> seen = new ArrayList<>();
 
   @Test

@@ -66,7 +66,15 @@ final class MemberWiring {
 
     Journal journal = new Journal(base.events::add, base.loop.platform().wallClock());
     int groups = base.config.get(Setting.CLUSTER_GROUPS);
-    placer = new Placer(this::figures, journal, base.view::heardAt, LEADERS_CALM, groups, nanoTime);
+    placer =
+        new Placer(
+            this::figures,
+            journal,
+            base.view::heardAt,
+            base.view::isSilent,
+            LEADERS_CALM,
+            groups,
+            nanoTime);
     migration = new Migration(maps, data.mapWriter(), faults);
     successors = new LeaderTransfer(maps, base.peers::recent, base.loop);
     base.listener.choose(successors);

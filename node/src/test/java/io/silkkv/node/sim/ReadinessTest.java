@@ -13,6 +13,8 @@ import io.silkkv.router.Handovers;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.ChangeReplicasRequest;
+import io.silkkv.v1.Event;
+import io.silkkv.v1.GetEventsRequest;
 import io.silkkv.v1.GetNodeStatusRequest;
 import io.silkkv.v1.HandOverShardRequest;
 import io.silkkv.v1.MergeShardsRequest;
@@ -144,6 +146,64 @@ class ReadinessTest extends SettingsFixture {
     world.run(Duration.ofSeconds(10));
     assertThat(told.get(victim.name)).containsExactly(SERVING, NOT_SERVING, SERVING);
     assertOnlyTheseChanged(victim.name);
+  }
+
+  @Tag("soak")
+  @Test
+  void aNodeWithoutReplicasFindsAnotherLeaderBeforeItIsNotReady() {
+    startWatched(4);
+    SimulatedNode coordinator = leaderOf(ShardMap.META_SHARD_ID);
+    if (coordinator.equals(leader)) {
+      String other = leader.name.equals("n2") ? "n3" : "n2";
+      var transfer = TransferLeadershipRequest.newBuilder().setShardId(DATA).setTargetNodeId(other);
+      var _ = ask(leader, AdminGrpc.getTransferLeadershipMethod(), transfer.build());
+    }
+    var state = cluster.node("n4").running().orElseThrow().core().state();
+    // Each in turn, since the node chooses which one it watches.
+    for (long group : new long[] {DATA, ShardMap.META_SHARD_ID, DATA}) {
+      world.run(Duration.ofSeconds(5));
+      world.cutClientPort("n4", leaderOf(group).name);
+      assertThat(world.runUntil(() -> !state.health().ready(), Duration.ofSeconds(8))).isFalse();
+      world.mendLinks();
+    }
+  }
+
+  @Test
+  void onlyANodeThatIsSilentForSecondsIsDownAndAPausedCoordinatorBlamesNobody() {
+    startWatched(3);
+    SimulatedNode coordinator = leaderOf(ShardMap.META_SHARD_ID);
+    SimulatedNode other = cluster.node(coordinator.name.equals("n2") ? "n3" : "n2");
+    world.run(Duration.ofSeconds(5));
+
+    other.stop(false, Duration.ofMillis(1_500));
+    world.run(Duration.ofSeconds(7));
+    assertThat(absences()).isEmpty();
+
+    other.running().orElseThrow().host().pause(Duration.ofSeconds(8));
+    world.run(Duration.ofSeconds(12));
+    assertThat(absences()).containsExactly("node_down " + other.name, "node_up " + other.name);
+
+    coordinator.running().orElseThrow().host().pause(Duration.ofSeconds(10));
+    world.run(Duration.ofSeconds(15));
+    assertThat(absences())
+        .containsExactlyInAnyOrder(
+            "node_down " + other.name, "node_up " + other.name,
+            "node_down " + coordinator.name, "node_up " + coordinator.name);
+  }
+
+  private List<String> absences() {
+    List<String> found = new ArrayList<>();
+    for (SimulatedNode node : cluster.nodes) {
+      var answer = ask(node, AdminGrpc.getGetEventsMethod(), GetEventsRequest.getDefaultInstance());
+      for (Event event : answer.getEventsList()) {
+        if (event.getKind().matches("node_down|node_up")) {
+          event.getDetailsList().stream()
+              .filter(detail -> detail.getName().equals("node"))
+              .forEach(detail -> found.add(event.getKind() + " " + detail.getValue()));
+        }
+      }
+    }
+    return found;
   }
 
   @Tag("soak")

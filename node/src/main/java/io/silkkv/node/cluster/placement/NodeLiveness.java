@@ -2,7 +2,6 @@ package io.silkkv.node.cluster.placement;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.v1.Sighting;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -13,21 +12,17 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * The liveness of the nodes: when a coordinator last heard each. The coordinator exchanges this
  * with all nodes, so its successor goes on where it stopped, and a node knows it without a quorum
  * too. Sightings are ordered by their rounds and travel as ages, so clocks may differ. Rounds are
- * rare in a calm cluster, so this node's own pulse tells when a silence began. Thread-safe.
+ * rare in a calm cluster, so this node's own view of the cluster tells when a silence began, and
+ * whether it is an event. Thread-safe.
  */
 public final class NodeLiveness {
-  /** A shorter silence may be a pause, and is no event. */
-  private static final Duration DOWN_AFTER = Duration.ofSeconds(3);
-
-  /** A pause of the coordinator itself spoils one round, in which any node may seem silent. */
-  private static final int DOWN_AFTER_ROUNDS = 2;
-
   private static final Comparator<Sighting> BY_ROUND =
       Comparator.comparingLong(Sighting::getTerm).thenComparingLong(Sighting::getRound);
 
@@ -50,15 +45,12 @@ public final class NodeLiveness {
 
   private final Journal journal;
   private final Function<String, OptionalLong> heardAt;
+  private final Predicate<String> isSilent;
   private final LongSupplier nanoTime;
 
   /** One for each node of the map. */
   @GuardedBy("this")
   private final Map<String, Entry> entries = new TreeMap<>();
-
-  /** The rounds in a row that each silent node has missed here. */
-  @GuardedBy("this")
-  private final Map<String, Integer> missed = new HashMap<>();
 
   /** This node's last round as coordinator. */
   @GuardedBy("this")
@@ -66,8 +58,14 @@ public final class NodeLiveness {
 
   /**
    * @param heardAt when this node has last heard another; must not wait
+   * @param isSilent the verdict of this node's view of the cluster; must not wait
    */
-  NodeLiveness(Journal journal, Function<String, OptionalLong> heardAt, LongSupplier nanoTime) {
+  NodeLiveness(
+      Journal journal,
+      Function<String, OptionalLong> heardAt,
+      Predicate<String> isSilent,
+      LongSupplier nanoTime) {
+    this.isSilent = isSilent;
     this.heardAt = heardAt;
     this.journal = journal;
     this.nanoTime = nanoTime;
@@ -81,15 +79,13 @@ public final class NodeLiveness {
   synchronized Map<String, Sighting> take(
       String self, long term, Set<String> members, Set<String> answered) {
     long now = nanoTime.getAsLong();
-    if (term != last.sighting.getTerm()) {
-      missed.clear();
-    }
+    // Until it has exchanged sightings, a new coordinator may not know of its predecessor's events.
+    boolean informed = term == last.sighting.getTerm();
     long round = last.sighting.getRound() + 1;
     last =
         new Entry(
             Sighting.newBuilder().setWitness(self).setTerm(term).setRound(round).build(), now);
     entries.keySet().retainAll(members);
-    missed.keySet().removeIf(node -> answered.contains(node) || !members.contains(node));
     Map<String, Sighting> silent = new HashMap<>();
     for (String node : members.stream().sorted().toList()) {
       Sighting unheard = Sighting.newBuilder().setNodeId(node).setWitness(self).build();
@@ -100,9 +96,7 @@ public final class NodeLiveness {
           journal.noteUp(node);
         }
       } else {
-        boolean down =
-            missed.merge(node, 1, Integer::sum) >= DOWN_AFTER_ROUNDS
-                && now - known.nanos >= DOWN_AFTER.toNanos();
+        boolean down = informed && isSilent.test(node);
         if (down && !known.isDown()) {
           journal.noteDown(known.at(now));
         }

@@ -26,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,7 @@ public final class Placer {
 
   /**
    * @param heardAt when this node has last heard another; must not wait
+   * @param isSilent the verdict of this node's view of the cluster; must not wait
    * @param leaderCalm how long leaders must have stayed before one is moved for balance
    * @param configuredGroups the wanted number of data groups; 0 to follow the hardware
    */
@@ -72,10 +74,11 @@ public final class Placer {
       StatisticsPolls.Source source,
       Journal journal,
       Function<String, OptionalLong> heardAt,
+      Predicate<String> isSilent,
       Duration leaderCalm,
       int configuredGroups,
       LongSupplier nanoTime) {
-    this.liveness = new NodeLiveness(journal, heardAt, nanoTime);
+    this.liveness = new NodeLiveness(journal, heardAt, isSilent, nanoTime);
     this.polls =
         new StatisticsPolls((node, what) -> source.statistics(node, what).thenApply(this::learn));
     this.journal = journal;

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It also stands in for a pulse that brings no report, because the Raft port is cut or the node
  * runs release 0.6.0. Each round then fetches the node's delays and its status.
  *
+ * <p>It gives the view's one verdict of {@linkplain #isSilent silence}, which all readers share.
+ *
  * <p>Time is counted in rounds, so a pause of this process is no silence. Confined to the thread of
  * the {@link ClusterView}.
  */
@@ -36,8 +38,8 @@ final class ClientPort {
     }
   }
 
-  /** After so many rounds without the answer to a probe, the node counts as silent. */
-  private static final int PATIENCE_ROUNDS = 4;
+  /** A node that is not heard in so many rounds in a row is silent. Less may be a pause. */
+  private static final int SILENT_ROUNDS = 6;
 
   /** A port is slow when a probe takes so much longer than the pulse. */
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -45,7 +47,7 @@ final class ClientPort {
   /**
    * The calls to the node. Their deadlines bound how many are under way.
    *
-   * @param status always completes
+   * @param status always completes; empty unless the node itself has answered
    */
   record Calls(
       Supplier<CompletableFuture<DelayReport>> delays,
@@ -74,6 +76,9 @@ final class ClientPort {
   private long answers;
   private int rounds;
   private int roundsSinceAnswer;
+
+  /** Rounds in a row without its delays or without its status, up to the limit. */
+  private int unheardRounds;
 
   /** The probes since the last answer. */
   private int unanswered;
@@ -105,6 +110,8 @@ final class ClientPort {
     if (byPulse != null) {
       status = null;
     }
+    boolean whole = heard != null && (byPulse != null || status != null);
+    unheardRounds = whole ? 0 : Math.min(unheardRounds + 1, SILENT_ROUNDS);
     rounds = (rounds + 1) % Need.UNUSED.roundsPerProbe;
     if (doubted || rounds % need.roundsPerProbe == 0) {
       probe();
@@ -141,7 +148,9 @@ final class ClientPort {
     unanswered = 0;
     roundsSinceAnswer = 0;
     slow = pulse != null && heard.roundTripNanos() - pulse.roundTripNanos() > SLOW_NANOS;
-    if (pulse == null && !askingForStatus) {
+    if (pulse != null) {
+      unheardRounds = 0;
+    } else if (!askingForStatus) {
       askingForStatus = true;
       var _ = calls.status().get().thenAcceptAsync(this::take, thread);
     }
@@ -153,11 +162,19 @@ final class ClientPort {
   private void take(Optional<NodeStatus> said) {
     askingForStatus = false;
     status = said.orElse(null);
+    if (status != null) {
+      unheardRounds = 0;
+    }
     whenChanged.run();
   }
 
   boolean answers() {
-    return works && unanswered <= PATIENCE_ROUNDS;
+    return works && !isSilent();
+  }
+
+  /** Whether the node has not been heard for three seconds. A pulse alone does not count. */
+  boolean isSilent() {
+    return unheardRounds == SILENT_ROUNDS;
   }
 
   /** Whether a probe of an earlier round has no answer. */

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What this node knows of the others without asking: their statuses and delays, which the pulse
  * brings when they change. It watches the nodes that share a group with this one, and at the
- * coordinator all. A node counts as answering only while its {@link ClientPort} does.
+ * coordinator all. A node counts as answering only while its {@link ClientPort} does. Its readers
+ * count no silence of their own, but ask {@link #isSilent}.
  *
  * <p>A status may be seconds old, and has no log indexes or shards. So a decision of safety asks
  * the nodes themselves.
@@ -63,6 +64,7 @@ public final class ClusterView {
   private volatile @Nullable Sources sources;
   private volatile Map<String, Peer> peers = Map.of();
   private volatile Map<String, NodeStatus> statuses = Map.of();
+  private volatile Set<String> silent = Set.of();
 
   // Below: confined to the thread.
   private List<String> neighbours = List.of();
@@ -128,6 +130,11 @@ public final class ClusterView {
     return peers.keySet();
   }
 
+  /** Whether a watched node has not been heard for three seconds in which this process ran. */
+  public boolean isSilent(String node) {
+    return silent.contains(node);
+  }
+
   /** When a watched node was last heard, by this node's clock. */
   public OptionalLong heardAt(String node) {
     Long nanos = heardAt.get(node);
@@ -153,6 +160,11 @@ public final class ClusterView {
   public @Nullable Heard heard(String node) {
     Peer peer = peers.get(node);
     return peer == null ? null : peer.heard;
+  }
+
+  /** Whether the client port of a watched node owes an answer. For the thread. */
+  public boolean owes(String node) {
+    return Objects.requireNonNull(peers.get(node)).port.owes();
   }
 
   /** Since the client port of a watched node last answered. For the thread. */
@@ -254,7 +266,11 @@ public final class ClusterView {
   }
 
   private Peer watch(NodeInfo node, int turn, Sources from) {
-    var calls = new ClientPort.Calls(() -> client.delays(node.nodeId()), () -> client.status(node));
+    Predicate<NodeStatus> isOwn = status -> status.getPeerId().equals(node.peerId());
+    var calls =
+        new ClientPort.Calls(
+            () -> client.delays(node.nodeId()),
+            () -> client.status(node).thenApply(said -> said.filter(isOwn)));
     return new Peer(node.peerId(), new ClientPort(calls, turn, from.thread, nanoTime, refresh));
   }
 
@@ -277,6 +293,11 @@ public final class ClusterView {
         next.put(node, status);
       }
     });
+    silent =
+        peers.entrySet().stream()
+            .filter(peer -> peer.getValue().port.isSilent())
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toUnmodifiableSet());
     if (!next.equals(statuses)) {
       statuses = Collections.unmodifiableMap(next);
       listeners.forEach(Runnable::run);

@@ -166,6 +166,9 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
         judge.heard(neighbour, heard.delays(), HealthSampler.millis(heard.roundTripNanos()));
       } else if (!view.statuses().containsKey(neighbour)) {
         roundTrips.miss(neighbour);
+        if (view.isSilent(neighbour)) {
+          judge.silent(neighbour);
+        }
       }
     }
   }

@@ -6,7 +6,7 @@ import io.silkkv.v1.DelayReport;
 
 /** What this node knows of another one, and of the link to it. Not thread-safe. */
 final class Neighbour {
-  /** Samples in a row after which a link counts as working, or as silent. */
+  /** Samples in a row after which a link counts as working. */
   private static final int STREAK = 6;
 
   /** Samples for which a report stays valid. */
@@ -20,8 +20,9 @@ final class Neighbour {
   private int roundTrip = HealthSample.NONE;
   private double allowedCpus;
   private long answered;
-  private long silent;
+  private int reportAge;
   private boolean restored;
+  private boolean silent;
 
   Neighbour(String nodeId) {
     this.nodeId = nodeId;
@@ -29,19 +30,25 @@ final class Neighbour {
 
   void heard(DelayReport answer, int millis) {
     report = answer;
+    silent = false;
     allowedCpus = answer.getAllowedCpus();
     roundTrip = Math.max(roundTrip, millis);
+  }
+
+  /** The view of the cluster says so. It holds until the node is heard. */
+  void foundSilent() {
+    silent = true;
   }
 
   /** Ends a sample. */
   void sample(int explainedMillis) {
     boolean heard = roundTrip != HealthSample.NONE;
     answered = heard ? answered + 1 : 0;
-    silent = heard ? 0 : silent + 1;
+    reportAge = heard ? 0 : Math.min(reportAge + 1, FRESH);
     restored |= answers();
     roundTrips.add(Math.max(0, roundTrip), explainedMillis);
     roundTrip = HealthSample.NONE;
-    if (silent >= FRESH) {
+    if (reportAge == FRESH) {
       report = DelayReport.getDefaultInstance();
     }
   }
@@ -83,7 +90,7 @@ final class Neighbour {
   }
 
   boolean isSilent() {
-    return silent >= STREAK;
+    return silent;
   }
 
   /**

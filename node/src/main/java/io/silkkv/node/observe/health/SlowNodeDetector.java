@@ -106,6 +106,14 @@ final class SlowNodeDetector {
     }
   }
 
+  /** Takes the verdict of the view of the cluster, in place of a report. */
+  void silent(String other) {
+    Neighbour neighbour = neighbours.get(other);
+    if (neighbour != null) {
+      neighbour.foundSilent();
+    }
+  }
+
   /** A leader here stepped down because its log stalled. Once is too little for a mark. */
   void abdicated(long now) {
     stalls.fault(now);

@@ -145,7 +145,8 @@ public final class LeaderContact {
     for (String nodeId : candidates()) {
       NodeStatus node = view.statuses().get(nodeId);
       List<Long> led = node == null ? List.of() : ledBy(map, node);
-      if (node == null || led.isEmpty()) {
+      // The search for another proof must not wait until this node counts as silent.
+      if (node == null || led.isEmpty() || view.owes(nodeId)) {
         continue;
       }
       if (!voter || led.stream().anyMatch(group -> follows(node.getPeerId(), group))) {
@@ -195,7 +196,9 @@ public final class LeaderContact {
 
   private String cause(ShardMap map) {
     List<String> silent =
-        view.watched().stream().filter(node -> !view.statuses().containsKey(node)).toList();
+        view.watched().stream()
+            .filter(node -> !view.statuses().containsKey(node) || view.owes(node))
+            .toList();
     if (now - unheardAt < timeout) {
       return "; " + unheard + " leads and answers, but is not heard on the Raft port";
     }

@@ -82,6 +82,7 @@ class CoordinatorTest {
             (node, what) -> CompletableFuture.completedFuture(Optional.empty()),
             new Journal((kind, shardId, details) -> {}, InstantSource.fixed(Instant.EPOCH)),
             _ -> OptionalLong.empty(),
+            _ -> false,
             CALM,
             0,
             clock::get);

@@ -19,6 +19,10 @@ class NodeLivenessTest {
 
   private final Map<String, NodeLiveness> nodes = new HashMap<>();
   private final List<String> events = new ArrayList<>();
+
+  /** Stands in for the views: the rounds in a row in which one node has not heard another. */
+  private final Map<String, Integer> unheard = new HashMap<>();
+
   private long millis;
 
   private NodeLiveness node(String id) {
@@ -32,12 +36,15 @@ class NodeLivenessTest {
             new NodeLiveness(
                 journal,
                 _ -> OptionalLong.empty(),
+                other -> unheard.getOrDefault(id + other, 0) >= 3,
                 () -> (millis + 77_000L * id.charAt(0)) * 1_000_000));
   }
 
   private void rounds(int count, String coordinator, long term, String... answering) {
     for (int round = 0; round < count; round++) {
       millis += 1_000;
+      ALL.forEach(other -> unheard.merge(coordinator + other, 1, Integer::sum));
+      List.of(answering).forEach(other -> unheard.remove(coordinator + other));
       var _ = node(coordinator).take(coordinator, term, ALL, Set.of(answering));
       for (String other : answering) {
         node(coordinator).learn(node(other).exchange(node(coordinator).sightings()));

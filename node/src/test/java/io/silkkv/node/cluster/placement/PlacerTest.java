@@ -54,6 +54,8 @@ class PlacerTest {
       Membership.join(
           ShardMap.initial(new UUID(1, 0), List.of(node(1), node(2), node(3)), List.of()), node(4));
 
+  private boolean viewFindsSilence;
+
   private final Placer placer =
       new Placer(
           (node, what) -> answers.thenApply(none -> Optional.of(says(node.nodeId()).build())),
@@ -67,6 +69,7 @@ class PlacerTest {
               },
               InstantSource.fixed(Instant.EPOCH)),
           _ -> OptionalLong.empty(),
+          _ -> viewFindsSilence,
           Duration.ofDays(1),
           0,
           () -> now);
@@ -149,6 +152,7 @@ class PlacerTest {
       run(5);
       assertThat(nodeEvents).isEmpty();
       up.remove("n3");
+      viewFindsSilence = seconds > 3;
       run(seconds);
       up.add("n3");
     }

@@ -21,9 +21,10 @@ class ClientPortTest {
 
   private final List<CompletableFuture<DelayReport>> probes = new ArrayList<>();
   private long now;
+  private NodeStatus status = STATUS;
   private final ClientPort port =
       new ClientPort(
-          new ClientPort.Calls(this::probe, () -> completedFuture(Optional.of(STATUS))),
+          new ClientPort.Calls(this::probe, () -> completedFuture(Optional.ofNullable(status))),
           0,
           Runnable::run,
           () -> now,
@@ -66,6 +67,17 @@ class ClientPortTest {
   }
 
   @Test
+  void aPortThatAnswersProbesWithoutTheNodesStatusIsSilent() {
+    status = null;
+    var _ = rounds(6, null, 1);
+    assertThat(port.isSilent()).isTrue();
+
+    status = STATUS;
+    var _ = rounds(1, null, 1);
+    assertThat(port.isSilent()).isFalse();
+  }
+
+  @Test
   void theRoundTripOfASlowPortCounts() {
     assertThat(rounds(8, BY_PULSE, 300).roundTripNanos()).isEqualTo(300_000_000);
   }
@@ -76,6 +88,9 @@ class ClientPortTest {
       var _ = port.round(BY_PULSE, Need.USED);
     }
     assertThat(port.round(BY_PULSE, Need.USED)).isNull();
+    assertThat(port.isSilent()).as("2.5 s after the first probe without an answer").isFalse();
+    assertThat(port.round(BY_PULSE, Need.USED)).isNull();
+    assertThat(port.isSilent()).isTrue();
     assertThat(port.answers()).isFalse();
 
     probes.getLast().complete(BY_PROBE);

@@ -38,6 +38,10 @@ class SlowNodeDetectorTest {
     final SlowNodeDetector judge;
     final Map<String, Integer> delays = new HashMap<>();
     final Set<String> unreachable = new TreeSet<>();
+
+    /** Stands in for the view: the rounds in a row in which it has not heard each node. */
+    final Map<String, Integer> unheard = new HashMap<>();
+
     HealthSample.Load load = HealthSample.Load.LIGHT;
     DelayReport report = DelayReport.getDefaultInstance();
     int zone;
@@ -67,6 +71,9 @@ class SlowNodeDetectorTest {
               other.id,
               other.report,
               link + cpu + other.delay("cpu") + loopMillis + other.loopMillis);
+          unheard.remove(other.id);
+        } else if (unheard.merge(other.id, 1, Integer::sum) >= 6) {
+          judge.silent(other.id);
         }
       }
       int disk = delay("disk") + cpu;

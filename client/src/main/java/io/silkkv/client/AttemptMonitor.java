@@ -12,6 +12,9 @@ import io.silkkv.router.ShardMap;
  * Scouts}. In <em>doubt</em> the client polls the map, for the calls that no scout has helped. A
  * <em>silent</em> connection is given up.
  *
+ * <p>A {@link WatchStream} is judged by the same limits, from the moment at which its node owes it
+ * a message.
+ *
  * <p>A call with a short deadline reaches none of these limits. So the time for which the calls
  * before it went unanswered counts too, and a series of short calls acts like one long call.
  *
@@ -80,6 +83,19 @@ final class AttemptMonitor {
     return Math.max(usual / QUIET_PART, QUIET_LATENCIES * attempt.window().latencyNanos(now));
   }
 
+  /**
+   * For watches. A node throttles none of their messages, so a long timeout counts only in part.
+   */
+  private long watchTimeoutNanos() {
+    long usual = KvClientBuilder.ATTEMPT_TIMEOUT.toNanos();
+    return Math.clamp(options.attemptNanos(), usual, 2 * usual);
+  }
+
+  /** How long a message for watches may be overdue without a verdict. Its latency is unknown. */
+  long watchDoubtNanos() {
+    return watchTimeoutNanos() / DOUBT_PART;
+  }
+
   /** How long a call waits before the client doubts its route. */
   long doubtNanos(Attempt attempt, long now) {
     long usual = attempt.operation().attemptNanos(options);
@@ -130,6 +146,18 @@ final class AttemptMonitor {
       }
     }
     return quiet ? Verdict.QUIET : Verdict.WAIT;
+  }
+
+  /** Returns {@code WAIT}, {@code QUIET} or {@code SILENT}. */
+  Verdict judge(WatchStream stream, long now) {
+    long overdue = stream.overdueNanos(now);
+    if (overdue >= watchTimeoutNanos()) {
+      return Verdict.SILENT;
+    }
+    long doubt = watchDoubtNanos();
+    return overdue >= doubt && !streams.heardSince(stream.node(), now - doubt)
+        ? Verdict.QUIET
+        : Verdict.WAIT;
   }
 
   /** A new connection has its handshakes first, which the latency does not show. */

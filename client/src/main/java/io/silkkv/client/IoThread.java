@@ -81,8 +81,7 @@ final class IoThread implements ActiveCalls.Owner {
     this.sender = new CallSender(context, calls, nodes);
     this.probes = new Probes(context);
     this.watches =
-        new WatchStreams(
-            loop, routes, loader, streams, retryPolicy, endpoints, runtime.random().nextInt());
+        new WatchStreams(context, retryPolicy, runtime.random().nextInt(), this::keepTicking);
     this.scouts = new Scouts(context, sender, nodes, () -> review(true), watches::leaveSoon);
     this.replies = new ReplyHandler(context, calls, sender, scouts, retryPolicy);
   }
@@ -156,10 +155,13 @@ final class IoThread implements ActiveCalls.Owner {
     tickedNanos = now;
     scouts.tick(now);
     review(!paused);
+    if (!paused) {
+      watches.review(now, scouts::consider);
+    }
     context.budget().tick(this::dispatch);
     context.windows().tick();
     probes.tick();
-    ticking = !calls.all().isEmpty();
+    ticking = !calls.all().isEmpty() || watches.needsTicks();
     if (ticking) {
       loop().schedule(this::tick, TICK_NANOS);
     }
@@ -185,7 +187,11 @@ final class IoThread implements ActiveCalls.Owner {
         switch (verdict) {
           case WAIT -> {}
           case QUIET -> due.add(() -> scouts.consider(attempt));
-          case BYPASSED, TIMED_OUT, SILENT -> due.add(() -> replies.giveUp(attempt, verdict));
+          case BYPASSED, TIMED_OUT -> due.add(() -> replies.giveUp(attempt, verdict));
+          case SILENT -> {
+            probes.costATimeout(attempt.stream().address());
+            due.add(() -> replies.giveUp(attempt, verdict));
+          }
         }
       }
     }

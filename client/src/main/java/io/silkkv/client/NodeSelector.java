@@ -80,6 +80,20 @@ final class NodeSelector {
     return null;
   }
 
+  /**
+   * Another address at which a node is within reach; null if there is none.
+   *
+   * @param turn chooses among several
+   */
+  @Nullable String addressBesides(ShardMap known, String address, int turn) {
+    List<String> others =
+        known.nodes().stream()
+            .map(routes::address)
+            .filter(other -> !other.equals(address) && streams.isUsable(other))
+            .toList();
+    return others.isEmpty() ? null : others.get(Math.floorMod(turn, others.size()));
+  }
+
   private boolean isUsable(NodeInfo node) {
     return streams.isUsable(routes.address(node));
   }

@@ -28,6 +28,12 @@ final class Probes {
   /** Failed probes in a row, by unreachable address. */
   private final Map<String, Integer> failures = new HashMap<>();
 
+  /**
+   * By address, for a minute after its last probe. A node that {@link Scouts} get round has none:
+   * its next failure costs less than a detour of seconds.
+   */
+  private final Map<String, Probation> probations = new HashMap<>();
+
   Probes(CallContext context) {
     this.context = context;
     this.streams = context.streams();
@@ -45,18 +51,32 @@ final class Probes {
     }
   }
 
+  /** A call has waited there for a whole timeout, and nothing has come. */
+  void costATimeout(String address) {
+    long now = context.now();
+    probations.values().removeIf(old -> old.hasEnded(now));
+    var _ = probations.computeIfAbsent(address, _ -> new Probation()).passes(false, now);
+  }
+
   private boolean isOfMember(String address) {
     ShardMap map = routes.map();
     return map != null && map.nodes().stream().map(routes::address).anyMatch(address::equals);
   }
 
   private void ended(String address, boolean answered) {
-    if (answered) {
+    probations.values().removeIf(old -> old.hasEnded(context.now()));
+    Probation probation = probations.get(address);
+    boolean passes = probation == null ? answered : probation.passes(answered, context.now());
+    if (passes) {
       streams.markReachable(address);
+      probing.remove(address);
     }
     failures.keySet().retainAll(streams.unreachable());
     if (answered) {
-      probing.remove(address);
+      failures.remove(address);
+      if (!passes) {
+        context.loop().schedule(() -> probing.remove(address), PAUSE_NANOS);
+      }
       return;
     }
     // Its calls have left, so none of them would give up a dead connection.

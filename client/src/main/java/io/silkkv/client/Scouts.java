@@ -68,6 +68,34 @@ final class Scouts {
     }
   }
 
+  /**
+   * Watches have no call to repeat, so another node is asked for the map. Its answer shows that the
+   * silence is not that of the client's own link.
+   */
+  void consider(WatchStream quiet) {
+    ShardMap map = context.routes().map();
+    if (map == null || !quiet.mayScout()) {
+      return;
+    }
+    String other = nodes.addressBesides(map, quiet.address(), turn++);
+    long sent = context.now();
+    if (other != null) {
+      quiet.markScouted();
+      context
+          .loader()
+          .probe(
+              other,
+              answered -> {
+                if (answered
+                    && !quiet.heardSince(sent)
+                    && !context.streams().heardSince(quiet.node(), sent)) {
+                  context.streams().markUnreachable(quiet.address());
+                  lost.accept(quiet.address());
+                }
+              });
+    }
+  }
+
   /** A follower is quiet while it holds calls for an election, and a view would open twice. */
   private static boolean isFit(Attempt attempt) {
     Operation<?> operation = attempt.operation();

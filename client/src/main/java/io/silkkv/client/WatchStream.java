@@ -14,12 +14,16 @@ import io.silkkv.v1.WatchUpdate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The gRPC stream that carries a client's watches at one node. It ends with its last watch.
  * Confined to the I/O thread.
  */
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
+  /** A node sends a message at least so often. */
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final String address;
   private final NodeStream node;
   private final ManagedChannel channel;
@@ -30,8 +34,11 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   private long lastId;
   private boolean ended;
 
-  /** Since the node was heard, in polls of {@link WatchStreams}. */
-  private long silentNanos;
+  /** When the node was last heard, or the stream was opened. */
+  private long heardNanos;
+
+  /** Once in each silence, and not before the first message: the handshakes may take long. */
+  private boolean mayScout;
 
   /** The transfer time of the connection when the node was heard. */
   private long transferNanos;
@@ -43,6 +50,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     this.transfer = node.transfer();
     this.transferNanos = transfer.totalNanos();
     this.streams = streams;
+    this.heardNanos = streams.now();
     // An update is as large as all that one log entry has changed.
     this.call =
         channel.newCall(
@@ -85,19 +93,34 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     endIfEmpty();
   }
 
-  /** Another period has passed. Gives the node up after too long without a message or bytes. */
-  void poll(long periodNanos, long limitNanos) {
-    silentNanos += periodNanos;
-    if (silentNanos - (transfer.totalNanos() - transferNanos) > limitNanos) {
-      streams.avoid(address);
-      end(KvErrors.refused(Reason.UNAVAILABLE, "the node at " + address + " is silent"));
-      channel.enterIdle();
-    }
+  /** For how long the node has owed a message, without the link's time; negative before that. */
+  long overdueNanos(long now) {
+    return now - heardNanos - PERIOD_NANOS - (transfer.totalNanos() - transferNanos);
+  }
+
+  boolean mayScout() {
+    return mayScout;
+  }
+
+  void markScouted() {
+    mayScout = false;
+  }
+
+  boolean heardSince(long nanos) {
+    return heardNanos - nanos > 0;
+  }
+
+  /** Its watches resume elsewhere, and the next stream to this node gets a new connection. */
+  void giveUp() {
+    streams.avoid(address);
+    end(KvErrors.refused(Reason.UNAVAILABLE, "the node at " + address + " is silent"));
+    channel.enterIdle();
   }
 
   @Override
   public void onMessage(WatchResponse response) {
-    silentNanos = 0;
+    heardNanos = streams.now();
+    mayScout = true;
     transferNanos = transfer.totalNanos();
     for (WatchUpdate update : response.getUpdatesList()) {
       WatchDriver run = runs.get(update.getWatchId());

@@ -18,22 +18,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The watches of a client, and the nodes that serve them. Any node can, but one with a replica
- * needs no other. Confined to the I/O thread, but for {@link #start} and {@link #execute}.
+ * needs no other. The {@link AttemptMonitor} says when a node is to be left. Confined to the I/O
+ * thread, but for {@link #start} and {@link #execute}.
  */
 final class WatchStreams {
-  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** A node sends a message every second. */
-  private static final int SILENT_POLLS = 5;
-
   /** Time for a probe. A false alarm would cost a log entry for each watch that resumes. */
   private static final long LEAVE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  private final CallContext context;
+  private final Runnable keepTicking;
   private final ClientLoop loop;
   private final RouteCache routes;
   private final MapLoader loader;
@@ -54,23 +53,25 @@ final class WatchStreams {
   private final Map<String, Long> failedAt = new HashMap<>();
 
   private long failures;
-  private boolean polling;
+  private boolean wakeScheduled;
+
+  /** Whether a stream's message may be overdue, so that the ticks must review them. */
+  private boolean overdue;
+
   private boolean closed;
 
-  WatchStreams(
-      ClientLoop loop,
-      RouteCache routes,
-      MapLoader loader,
-      NodeStreams nodes,
-      RetryPolicy retryPolicy,
-      List<HostPort> endpoints,
-      int favourite) {
-    this.loop = loop;
-    this.routes = routes;
-    this.loader = loader;
-    this.nodes = nodes;
+  /**
+   * @param keepTicking makes the I/O thread call {@link #review}
+   */
+  WatchStreams(CallContext context, RetryPolicy retryPolicy, int favourite, Runnable keepTicking) {
+    this.context = context;
+    this.keepTicking = keepTicking;
+    this.loop = context.loop();
+    this.routes = context.routes();
+    this.loader = context.loader();
+    this.nodes = context.streams();
     this.retryPolicy = retryPolicy;
-    this.endpoints = endpoints.stream().map(HostPort::toString).toList();
+    this.endpoints = context.options().endpoints().stream().map(HostPort::toString).toList();
     this.favourite = favourite;
   }
 
@@ -126,9 +127,9 @@ final class WatchStreams {
             candidates,
             Comparator.comparing((String each) -> failedAt.getOrDefault(each, 0L))
                 .thenComparing(each -> !nodes.isUsable(each)));
-    if (!polling) {
-      polling = true;
-      loop.schedule(this::poll, POLL_NANOS);
+    if (!wakeScheduled) {
+      wakeScheduled = true;
+      loop.execute(this::wake);
     }
     retireWithConnection(address);
     return streams.computeIfAbsent(
@@ -146,25 +147,64 @@ final class WatchStreams {
     }
   }
 
-  private void poll() {
-    Stream.concat(streams.values().stream(), retired.values().stream())
-        .toList()
-        .forEach(stream -> stream.poll(POLL_NANOS, SILENT_POLLS * POLL_NANOS));
-    polling = !streams.isEmpty() || !retired.isEmpty();
-    if (polling) {
-      loop.schedule(this::poll, POLL_NANOS);
+  /** Sleeps until a message would be overdue, so that an idle client does not tick. */
+  private void wake() {
+    wakeScheduled = !streams.isEmpty() || !retired.isEmpty();
+    if (wakeScheduled) {
+      long calm = calmNanos(now());
+      if (calm <= 0) {
+        overdue = true;
+        keepTicking.run();
+      }
+      loop.schedule(this::wake, calm > 0 ? calm : context.liveness().watchDoubtNanos());
     }
   }
 
-  /** Calls have found a node unreachable. Its watches resume elsewhere, unless it is soon back. */
+  /** The time until a stream can get a verdict. */
+  private long calmNanos(long now) {
+    long doubt = context.liveness().watchDoubtNanos();
+    return all().mapToLong(stream -> doubt - stream.overdueNanos(now)).min().orElse(doubt);
+  }
+
+  private Stream<WatchStream> all() {
+    return Stream.concat(streams.values().stream(), retired.values().stream());
+  }
+
+  boolean needsTicks() {
+    return overdue;
+  }
+
+  /**
+   * Acts on the verdicts, in a tick before which the sockets have been read.
+   *
+   * @param scout looks for a way round a quiet stream
+   */
+  void review(long now, Consumer<WatchStream> scout) {
+    if (!overdue) {
+      return;
+    }
+    for (WatchStream stream : all().toList()) {
+      AttemptMonitor.Verdict verdict = context.liveness().judge(stream, now);
+      if (verdict == AttemptMonitor.Verdict.SILENT) {
+        stream.giveUp();
+      } else if (verdict == AttemptMonitor.Verdict.QUIET && !nodes.isRetired(stream.node())) {
+        scout.accept(stream);
+      }
+    }
+    overdue = calmNanos(now) <= 0;
+  }
+
+  long now() {
+    return context.now();
+  }
+
+  /** A scout has found a node unreachable. Its watches resume elsewhere, unless it is soon back. */
   void leaveSoon(String address) {
     Runnable leave =
         () -> {
           WatchStream stream = streams.get(address);
           if (stream != null && !nodes.isUsable(address)) {
-            avoid(address);
-            stream.end(
-                KvErrors.refused(Reason.UNAVAILABLE, "the node at " + address + " is silent"));
+            stream.giveUp();
           }
         };
     if (streams.containsKey(address)) {

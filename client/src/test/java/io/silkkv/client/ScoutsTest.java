@@ -115,9 +115,12 @@ class ScoutsTest {
 
   @Test
   void aLostScoutLeavesTheOutcomeUnknown() {
-    // If the refusal is read first, the write is repeated.
-    cluster.script((node, call) -> FakeCluster.error(REFUSAL));
     scout.answer(FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost")));
+    // The client must have read that first, or the scout would take the first copy's place.
+    long calls = scout.node().calls();
+    while (scout.node().calls() == calls) {
+      client.reading(ReadMode.ANY_REPLICA).get("a");
+    }
     first.answer(FakeCluster.error(REFUSAL));
     assertFails(true);
   }

@@ -10,12 +10,14 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvWatch;
 import io.silkkv.client.SimulatedClient;
 import io.silkkv.client.WatchOptions;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.v1.StreamRequest;
+import io.silkkv.v1.WatchGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,6 +47,14 @@ class FailoverClientTest extends TransactionFixture {
   /** The attempts and scouts that have left the client. */
   private int sent;
 
+  /** The gRPC calls that the client has begun. */
+  private int begun;
+
+  private int watchStreams;
+
+  /** The address of the last of those. */
+  private String watchedAt;
+
   @Override
   Layout layout() {
     return twoGroupsOn(3);
@@ -53,14 +63,20 @@ class FailoverClientTest extends TransactionFixture {
   @BeforeEach
   void connect() {
     application = new Host(world, "outside", 1);
+    use(KvClient.builder());
+    world.run(Duration.ofSeconds(30));
+  }
+
+  private void use(KvClientBuilder builder) {
     var settings =
-        KvClient.builder()
-            .endpoints(cluster.map().nodes().stream().map(NodeInfo::address).toList());
+        builder.endpoints(cluster.map().nodes().stream().map(NodeInfo::address).toList());
     simulated =
         new SimulatedClient(
-            settings, 1, application, to -> cluster.ports.connect(application, to, new Counting()));
+            settings,
+            1,
+            application,
+            to -> cluster.ports.connect(application, to, new Counting(to)));
     client = simulated.async();
-    world.run(Duration.ofSeconds(30));
   }
 
   @Test
@@ -82,6 +98,8 @@ class FailoverClientTest extends TransactionFixture {
 
   @Test
   void callsEndWithTheElectionAfterAFreeze() {
+    // By default the poll of the map comes with the election, and would hide a missing scout.
+    use(KvClient.builder().attemptTimeout(Duration.ofSeconds(8)));
     assertCallsFollow(leader -> leader.running().orElseThrow().host().pause(OUTAGE));
   }
 
@@ -93,7 +111,8 @@ class FailoverClientTest extends TransactionFixture {
   @Test
   void callsEndWithATransfer() {
     assertCallsFollow(leader -> {
-      var _ = transfer(leader, cluster.nodes.get((cluster.nodes.indexOf(leader) + 1) % 3));
+      // It waits, so that the next calls surely meet the old leader as a follower.
+      await(transfer(leader, cluster.nodes.get((cluster.nodes.indexOf(leader) + 1) % 3)));
     });
   }
 
@@ -131,6 +150,63 @@ class FailoverClientTest extends TransactionFixture {
     }
   }
 
+  @Test
+  void aClientThatOnlyWatchesLeavesAFrozenNodeAndSendsNothingForASoundOne() {
+    var _ = await(simulated.watch(WatchOptions.key("a-watched")));
+    begun = 0;
+    world.run(Duration.ofSeconds(10));
+    assertThat(begun).as("the map, every 5 s").isLessThanOrEqualTo(2);
+
+    for (int i = 0; i < FAULTS; i++) {
+      String frozen = watchedAt;
+      cluster.map().nodes().stream()
+          .filter(node -> node.address().equals(frozen))
+          .forEach(
+              node -> cluster.node(node.nodeId()).running().orElseThrow().host().pause(OUTAGE));
+
+      assertThat(world.runUntil(() -> !watchedAt.equals(frozen), Duration.ofMillis(1_600)))
+          .isTrue();
+      world.run(Duration.ofMillis(5_300));
+    }
+  }
+
+  @Test
+  void watchesStayWhileNoNodeAnswersAndGiveUpADeadConnection() {
+    var _ = await(simulated.watch(WatchOptions.key("a-watched")));
+    world.run(Duration.ofSeconds(2));
+    watchStreams = 0;
+
+    cluster.nodes.forEach(this::deafen);
+    world.run(Duration.ofMillis(1_900));
+    assertThat(watchStreams).isZero();
+    world.run(Duration.ofMillis(1_300));
+    assertThat(watchStreams).isOne();
+    world.mendLinks();
+  }
+
+  @Test
+  void aFlappingLinkCostsLargeCallsTwoTimeoutsAndNoMore() {
+    SimulatedNode leader = settle();
+    String large = "v".repeat(70_000);
+    int timeouts = 0;
+    for (int half = 0; half < 10; half++) {
+      if (half % 2 == 0) {
+        deafen(leader);
+      } else {
+        world.mendLinks();
+      }
+      Duration length = Duration.ofMillis(half % 2 == 0 ? 2_500 : 1_800);
+      for (long flipped = world.now(); world.since(flipped).compareTo(length) < 0; ) {
+        long began = world.now();
+        time(() -> client.put("b", large));
+        timeouts += Duration.ofNanos(lastEnd() - began).toSeconds() >= 2 ? 1 : 0;
+        world.run(Duration.ofMillis(200));
+      }
+    }
+
+    assertThat(timeouts).isEqualTo(2);
+  }
+
   private static CompletableFuture<Void> transfer(SimulatedNode from, SimulatedNode to) {
     String peerId = to.running().orElseThrow().peerId();
     return from.running().orElseThrow().server().group(2).transferLeadership(peerId);
@@ -148,9 +224,20 @@ class FailoverClientTest extends TransactionFixture {
   }
 
   private final class Counting implements ClientInterceptor {
+    private final String address;
+
+    Counting(String address) {
+      this.address = address;
+    }
+
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
         MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      begun++;
+      if (method.equals(WatchGrpc.getStreamMethod())) {
+        watchStreams++;
+        watchedAt = address;
+      }
       return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
         @Override
         public void sendMessage(Q message) {
@@ -168,15 +255,22 @@ class FailoverClientTest extends TransactionFixture {
 
   private void assertCallsFollow(Consumer<SimulatedNode> fault) {
     List<Duration> lags = new ArrayList<>();
+    List<Duration> outages = new ArrayList<>();
     for (int i = 0; i < FAULTS; i++) {
       SimulatedNode leader = settle();
+      long began = world.now();
       fault.accept(leader);
       do {
         load(Duration.ofMillis(5));
       } while (!hasSuccessor(leader));
       long ready = world.now();
-      lags.add(Duration.ofNanos(lastEnd() - ready));
+      long last = lastEnd();
+      lags.add(Duration.ofNanos(last - ready));
+      outages.add(Duration.ofNanos(last - began));
     }
+    assertThat(median(outages))
+        .as("sooner than by Raft's timer")
+        .isLessThan(Duration.ofMillis(600));
     assertThat(median(lags)).isLessThan(Duration.ofMillis(40));
     assertEachIncrementCountsOnce();
   }

@@ -1,6 +1,6 @@
 # The slowest call when a leader is lost, and the tail when nothing happens.
 kind: failover
-minutes: 45
+minutes: 65
 systems: [silkkv, rheakv, etcd]
 events: [transfer, cut-client, freeze, cut-off, stalled-disk, stop, kill]
 groups: [1, 5]
@@ -10,7 +10,7 @@ keys: 2000
 value: 1KiB
 seconds: 2
 rest-seconds: 0.5
-warm-up-seconds: 24
+warm-up-seconds: 90
 rewarm-seconds: 3
 calm-rates: [200, 2000]
 calm-seconds: 20

@@ -251,6 +251,7 @@
       <activation>
         <property>
           <name>outside</name>
+          <value>true</value>
         </property>
       </activation>
       <build>

@@ -49,7 +49,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [seeds, storage, clusters, upgrades, kubernetes, faults, chaos, sabotage, benchmarks]
+        part: [seeds, storage, clusters, upgrades, kubernetes, faults, chaos, sabotage, applications, benchmarks]
     steps:
       - uses: actions/checkout@v7
         with:

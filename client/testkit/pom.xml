@@ -273,6 +273,7 @@
                 <pomInclude>applications/pom.xml</pomInclude>
               </pomIncludes>
               <properties>
+                <outside>${outside}</outside>
                 <silkkv.artifact>${silkkv.artifact}</silkkv.artifact>
                 <silkkv.version>${project.version}</silkkv.version>
                 <silkkv.grpc.version>${grpc.version}</silkkv.grpc.version>

@@ -9,17 +9,10 @@
 
   <modules>
     <module>grpc-1.60</module>
-    <module>grpc-1.76</module>
-    <module>grpc-first</module>
-    <module>protobuf-4.33</module>
-    <module>jetcd</module>
-    <module>old-logging</module>
     <module>spring-boot</module>
-    <module>spring-boot-plain</module>
     <module>spring-boot-locks</module>
     <module>module-path</module>
     <module>silkkv-client</module>
-    <module>failover</module>
   </modules>
 
   <properties>
@@ -70,4 +63,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>all</id>
+      <activation>
+        <property>
+          <name>outside</name>
+          <value>!few</value>
+        </property>
+      </activation>
+      <modules>
+        <module>grpc-1.76</module>
+        <module>grpc-first</module>
+        <module>protobuf-4.33</module>
+        <module>jetcd</module>
+        <module>old-logging</module>
+        <module>spring-boot-plain</module>
+        <module>failover</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>

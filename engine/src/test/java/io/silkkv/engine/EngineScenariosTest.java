@@ -2,6 +2,7 @@ package io.silkkv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.ReadView;
@@ -86,6 +87,7 @@ class EngineScenariosTest {
    * it.
    */
   @Test
+  @Tag("soak")
   void levelZeroReachesTheBaseLevelWithinAFewJobsHoweverFastItGrows() {
     try (EngineFixture fixture = open(BackgroundJobs.manual())) {
       int without = 0;

@@ -429,6 +429,7 @@ class EngineShapeTest {
 
   /** A tree of an earlier release has its data on the first levels: it sinks and stays readable. */
   @Test
+  @Tag("soak")
   void sizesOfLevelsFollowADataSetThatShrinks() {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.inline())) {
       for (int i = 0; i < 100; i++) {
@@ -455,6 +456,7 @@ class EngineShapeTest {
 
   /** cockroachdb/pebble#203: one compaction of 17 GB. */
   @Test
+  @Tag("soak")
   void deepJobsAreBoundedHoweverLargeTheTree() {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.manual())) {
       long most = 0;

@@ -27,7 +27,7 @@ class EngineStartTest {
     IoScheduler io =
         IoScheduler.silk(
             "silk",
-            SilkSettings.DEFAULTS,
+            SilkSettings.DEFAULTS.with(SilkSettings.PERIOD_MILLIS, 1),
             new MemFileSystem(),
             new IoCounters(),
             CpuClock.system(),

@@ -229,7 +229,7 @@ class OverloadModelTest {
   }
 
   @Test
-  @Tag("system")
+  @Tag("soak")
   void thousandShardsGoOnBesideAHotOne() {
     overloadThousandShards(0.5);
   }

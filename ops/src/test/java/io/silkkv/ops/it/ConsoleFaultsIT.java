@@ -320,6 +320,7 @@ class ConsoleFaultsIT {
 
   @Test
   @Order(7)
+  @Tag("soak")
   void aKilledCoordinatorIsSilentSinceThenAndKeepsItsCallsWhenItReturns() throws Exception {
     String victim = leader(ShardMap.META_SHARD_ID);
     openAsAdmin(others(victim).get(0), "?node=" + victim);

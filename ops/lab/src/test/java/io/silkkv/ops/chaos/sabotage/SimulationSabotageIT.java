@@ -65,6 +65,7 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
   void abdicatesWithLease() throws Exception {
     assertThat(
             search(

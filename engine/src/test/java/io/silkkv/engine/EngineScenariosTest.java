@@ -2,7 +2,6 @@ package io.silkkv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.ReadView;
@@ -13,6 +12,7 @@ import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.JobPool;
 import io.silkkv.engine.setting.EngineOption;
 import io.silkkv.engine.testkit.MemFileSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ways to use a store that made other engines suffer, each with a bound. */

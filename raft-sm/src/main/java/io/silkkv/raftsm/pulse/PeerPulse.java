@@ -102,7 +102,7 @@ final class PeerPulse {
     this.heardAt = now;
     this.leadsUntil = now;
     this.expectedUntil = now;
-    this.suspectedAt = now - 2 * bounds.ceiling();
+    this.suspectedAt = now - 2 * bounds.outage();
   }
 
   /**
@@ -127,7 +127,9 @@ final class PeerPulse {
       beat(now);
     }
     judge(now, ownLimit);
-    if (liveness != Liveness.SUSPECT && (owes || (watched && !mute))) {
+    // A wrong suspicion must be measured to its end, or the limit would learn too little from it.
+    boolean measures = liveness != Liveness.SUSPECT || (!gone && !limit.isOutage(silence));
+    if (measures && (owes || (watched && !mute))) {
       return Pulse.TICK_NANOS;
     }
     if (link == null) {

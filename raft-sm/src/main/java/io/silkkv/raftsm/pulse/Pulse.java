@@ -129,7 +129,7 @@ public final class Pulse {
     this.nanoTime = nanoTime;
     this.bounds = SilenceLimit.Bounds.of(electionTimeout);
     this.ownDelays = new SilenceLimit(bounds, nanoTime.getAsLong());
-    this.ownLimit = bounds.ceiling();
+    this.ownLimit = bounds.outage();
   }
 
   /** Begins to ask. It answers from the start. */
@@ -252,13 +252,13 @@ public final class Pulse {
         busy, wallMillis.getAsLong(), known.reportVersion(), isNew ? known.report() : null);
   }
 
-  /** Whether a peer is suspected, or was within the longest limit. */
+  /** Whether a peer is suspected, or was within the shortest election timeout. */
   public boolean wasSuspected(String peerId) {
     PeerPulse peer = peers.get(peerId);
     return peer != null
         && running
         && (peer.liveness == Liveness.SUSPECT
-            || nanoTime.getAsLong() - peer.suspectedAt < bounds.ceiling());
+            || nanoTime.getAsLong() - peer.suspectedAt < bounds.outage());
   }
 
   /** Null if the peer has told none for the group. */

@@ -14,7 +14,7 @@ final class SilenceLimit {
   /** TCP's shortest timer of retransmission. */
   private static final long FLOOR_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private static final long CEILING_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A delay is remembered for one to two such periods. */
   private static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -23,15 +23,25 @@ final class SilenceLimit {
    * Both rise by as much as the election timeout is raised, since who does that wants long pauses
    * tolerated. A shorter timeout lowers neither: it says nothing about networks or disks.
    */
-  record Bounds(long floor, long ceiling) {
+  record Bounds(long floor, long outage) {
     static Bounds of(Duration electionTimeout) {
-      long raised = Math.max(0, electionTimeout.toNanos() - CEILING_NANOS);
-      return new Bounds(FLOOR_NANOS + raised, CEILING_NANOS + raised);
+      long raised = Math.max(0, electionTimeout.toNanos() - OUTAGE_NANOS);
+      return new Bounds(FLOOR_NANOS + raised, OUTAGE_NANOS + raised);
+    }
+
+    /**
+     * Raft's own timer has fired by then. So where delays are long, the pulse causes no election
+     * that this timer would not.
+     */
+    long ceiling() {
+      return 2 * outage;
     }
   }
 
   private final Bounds bounds;
   private long periodBegan;
+
+  // The highest limits that this period and the one before have called for.
   private long longest;
   private long longestBefore;
 
@@ -40,18 +50,24 @@ final class SilenceLimit {
     restart(now);
   }
 
-  /** Begins at the ceiling: nothing is measured yet, and a young process pauses often. */
+  /**
+   * Begins at the length of an outage: nothing is measured yet, and a young process pauses often.
+   */
   void restart(long now) {
     periodBegan = now;
     longest = 0;
-    longestBefore = bounds.ceiling();
+    longestBefore = bounds.outage();
   }
 
-  /** A longer delay than the ceiling was an outage, and must not slow the answer to the next. */
+  /** An outage must not slow the answer to the next. */
   void add(long delay) {
-    if (delay <= bounds.ceiling()) {
-      longest = Math.max(longest, delay);
+    if (!isOutage(delay)) {
+      longest = Math.max(longest, FACTOR * delay);
     }
+  }
+
+  boolean isOutage(long delay) {
+    return delay > bounds.outage();
   }
 
   long at(long now) {
@@ -60,6 +76,6 @@ final class SilenceLimit {
       longestBefore = longest;
       longest = 0;
     }
-    return Math.clamp(FACTOR * Math.max(longest, longestBefore), bounds.floor(), bounds.ceiling());
+    return Math.clamp(Math.max(longest, longestBefore), bounds.floor(), bounds.ceiling());
   }
 }

@@ -123,7 +123,7 @@ class PulseTest {
   }
 
   @Test
-  void aYoungPeerGetsTheCeiling() {
+  void aYoungPeerGetsASecond() {
     world.run(Duration.ofSeconds(5));
 
     assertThat(millisUntilSuspected()).isBetween(1_000L, 1_060L);
@@ -144,6 +144,15 @@ class PulseTest {
     world.run(Duration.ofSeconds(5));
     resume();
     assertThat(millisUntilSuspected()).isLessThan(260);
+  }
+
+  @Test
+  void afterLongDelaysNoPeerIsSuspectedBeforeRaftsTimerHasFired() {
+    settle();
+    assertThat(millisUntilSuspected()).isLessThan(260);
+    world.run(Duration.ofMillis(600));
+    resume();
+    assertThat(millisUntilSuspected()).isBetween(2_000L, 2_060L);
   }
 
   @Test

@@ -22,6 +22,7 @@ final class Neighbour {
   private long answered;
   private int reportAge;
   private boolean restored;
+  private boolean everAnswered;
   private boolean silent;
 
   Neighbour(String nodeId) {
@@ -46,6 +47,7 @@ final class Neighbour {
     answered = heard ? answered + 1 : 0;
     reportAge = heard ? 0 : Math.min(reportAge + 1, FRESH);
     restored |= answers();
+    everAnswered |= answers();
     roundTrips.add(Math.max(0, roundTrip), explainedMillis);
     roundTrip = HealthSample.NONE;
     if (reportAge == FRESH) {
@@ -70,6 +72,11 @@ final class Neighbour {
 
   boolean isMarked() {
     return !report.getHealth().getSlow().isEmpty();
+  }
+
+  /** Whether it has answered for a while once, but not in the last sample. */
+  boolean isLost() {
+    return everAnswered && answered == 0;
   }
 
   boolean answers() {

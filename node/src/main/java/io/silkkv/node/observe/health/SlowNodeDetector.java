@@ -156,6 +156,10 @@ final class SlowNodeDetector {
     if (load.isOverloadedByCalls()) {
       report.addOverloaded(nodeId);
     }
+    // A flapping node is never away for long enough to be silent, but each time costs an election.
+    if (neighbours.size() > 1 && neighbours.values().stream().allMatch(Neighbour::isLost)) {
+      stalls.fault(now);
+    }
     boolean probation = slowness.holds(now) || stalls.holds(now) || refusals.last();
     for (Neighbour neighbour : neighbours.values()) {
       if (neighbour.answers()) {

@@ -480,7 +480,8 @@ class SlowNodeDetectorTest {
   void bothEndsNameACutLinkButNobodyADeadNode() {
     a.unreachable.addAll(List.of(b.id, c.id));
     run(20);
-    assertThat(nodes).noneMatch(node -> node.health().getProbation());
+    assertThat(nodes).allMatch(node -> node.health().getCutOffFromCount() == 0);
+    assertThat(nodes).filteredOn(node -> node.health().getProbation()).containsExactly(a);
     a.unreachable.remove(c.id);
     run(4);
     assertThat(a.health().getCutOffFromList()).containsExactly(b.id);
@@ -499,6 +500,21 @@ class SlowNodeDetectorTest {
     run(1);
     assertThat(a.health().getProbation()).isFalse();
     assertThat(a.judge.isSuspect()).isFalse();
+  }
+
+  @Test
+  void aFlappingNodeGetsNoLeadsUntilItHasBeenCalmForAWhile() {
+    run(5);
+    for (int flap = 0; flap < 30; flap++) {
+      a.unreachable.addAll(List.of(b.id, c.id));
+      run(0.5);
+      a.unreachable.clear();
+      run(2);
+      assertThat(a.health().getProbation()).isTrue();
+      assertThat(b.health().getProbation()).isFalse();
+    }
+    run(28);
+    assertThat(a.health().getProbation()).isFalse();
   }
 
   @Test

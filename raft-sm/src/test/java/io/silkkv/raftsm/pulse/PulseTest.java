@@ -147,6 +147,22 @@ class PulseTest {
   }
 
   @Test
+  void aPauseThatComesAgainWithinAMinuteCausesNoSuspicion() {
+    settle();
+    assertThat(millisUntilSuspected()).isLessThan(260);
+    world.run(Duration.ofMillis(100));
+    resume();
+
+    world.run(Duration.ofSeconds(59));
+    assertThat(millisUntilSuspected()).isBetween(600L, 760L);
+    world.run(Duration.ofSeconds(5));
+    resume();
+
+    world.run(Duration.ofSeconds(60));
+    assertThat(millisUntilSuspected()).isLessThan(260);
+  }
+
+  @Test
   void afterLongDelaysNoPeerIsSuspectedBeforeRaftsTimerHasFired() {
     settle();
     assertThat(millisUntilSuspected()).isLessThan(260);

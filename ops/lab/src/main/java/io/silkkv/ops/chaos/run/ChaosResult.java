@@ -111,6 +111,9 @@ public record ChaosResult(
   /** How many of the plan's faults were tried and checked, as a clause for the verdict. */
   public String coverage() {
     List<Row> rows = rows();
+    if (done == 0) {
+      return "no call succeeded";
+    }
     if (rows.isEmpty()) {
       return "no fault was planned";
     }
@@ -127,9 +130,12 @@ public record ChaosResult(
     return gaps.toString();
   }
 
-  /** Whether every fault of the plan has struck, and calls were checked meanwhile. */
+  /**
+   * Whether every fault of the plan has struck, and calls were checked meanwhile, of which some
+   * succeeded.
+   */
   public boolean isComplete() {
-    return rows().stream().allMatch(row -> row.checked() > 0);
+    return done > 0 && rows().stream().allMatch(row -> row.checked() > 0);
   }
 
   /** All findings. */

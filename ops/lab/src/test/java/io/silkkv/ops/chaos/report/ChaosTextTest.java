@@ -26,13 +26,14 @@ class ChaosTextTest {
     return ORIGIN + (long) (seconds * SECOND);
   }
 
-  private static ChaosResult result(List<Finding> findings, Incident... incidents) {
+  private long succeeded = 6_000;
+
+  private ChaosResult result(List<Finding> findings, Incident... incidents) {
     return result(List.of("kill", "pause"), findings, incidents);
   }
 
   /** Of the planned faults, kill and pause strike, and stop does when the load has ended. */
-  private static ChaosResult result(
-      List<String> planned, List<Finding> findings, Incident... incidents) {
+  private ChaosResult result(List<String> planned, List<Finding> findings, Incident... incidents) {
     List<Nemeses.Kind> kinds =
         Nemeses.all().stream().filter(kind -> planned.contains(kind.name())).toList();
     ChaosPlan plan =
@@ -69,7 +70,7 @@ class ChaosTextTest {
         List.of(incidents),
         new FeedCheck.Statistics(90, 30, 240, 12, 0),
         15,
-        6_000,
+        succeeded,
         List.of(
             new SuccessTimes.Gap(2 * SECOND, 5 * SECOND),
             new SuccessTimes.Gap(13 * SECOND, 14 * SECOND)),
@@ -116,6 +117,15 @@ class ChaosTextTest {
         .contains("OK: every promise held; 2 of 2 faults struck");
     assertThat(ChaosText.of(result(List.<String>of(), List.<Finding>of())))
         .contains("OK: every promise held; no fault was planned");
+  }
+
+  @Test
+  void aRunInWhichNoCallSucceededProvesNoPromise() {
+    succeeded = 0;
+
+    assertThat(ChaosText.of(result(List.of())))
+        .contains("no finding, but no call succeeded")
+        .doesNotContain("every promise held");
   }
 
   @Test

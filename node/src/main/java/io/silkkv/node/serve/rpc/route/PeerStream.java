@@ -167,8 +167,9 @@ final class PeerStream implements AutoCloseable {
     Connection open = current;
     if (open == null) {
       open = new Connection();
-      current = open;
       open.start();
+      // Only now, because the methods of a stream throw until it has started.
+      current = open.broken ? null : open;
     }
     return open;
   }

@@ -353,7 +353,7 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- The Netty, gRPC and Guava of the Raft port. Ratis asks for a release with known vulnerabilities. -->
+      <!-- The protobuf and Guava of Ratis, which asks for a release with known vulnerabilities. -->
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-thirdparty-misc</artifactId>

@@ -32,9 +32,18 @@
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
     </dependency>
+    <!-- The Raft port runs on the node's Netty. gRPC serves it to peers of release 0.6.0. -->
     <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
     </dependency>
     <dependency>
       <groupId>com.github.luben</groupId>
@@ -50,10 +59,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- The node chooses the gRPC transport; checkpoint transfers are tested over this one. -->
+    <!-- Plain Ratis, whose faults the tests show, and which plays the peers of release 0.6.0. -->
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-grpc</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

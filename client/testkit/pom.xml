@@ -145,7 +145,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Ratis falls back to the JDK's TLS, so it can do without BoringSSL for five platforms: 6 MB. -->
+      <!-- Nothing uses the BoringSSL in Ratis' jar, which is there for five platforms: 6 MB. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>

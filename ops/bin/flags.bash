@@ -93,8 +93,7 @@ readonly early_jit=(-XX:Tier4InvocationThreshold=1500 -XX:Tier4MinInvocationThre
 
 # Each copy of Netty would take a stack trace for one buffer in 128.
 readonly netty=(-Dio.netty.leakDetection.level=disabled
-  -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled
-  -Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled)
+  -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled)
 
 # What pays only in a process that lives for longer than one call: compiling early, classes made for
 # reflection, Netty's events for the flight recorder, and its library for epoll, which no client uses.

@@ -9,10 +9,8 @@
   </appender>
   <!-- Raft's own log is for its developers; what an operator needs, SilkKV logs itself. -->
   <logger name="org.apache.ratis" level="WARN"/>
-  <logger name="org.apache.ratis.thirdparty" level="ERROR"/>
-  <!-- Its warning is the only sign that an event loop has ended; see LoggedErrors. -->
-  <logger name="org.apache.ratis.thirdparty.io.netty.util.concurrent.SingleThreadEventExecutor" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <!-- Its warning is the only sign that an event loop has ended; see LoggedErrors. -->
   <logger name="io.netty" level="WARN"/>
   <!-- It warns with a stack trace for each call whose client leaves before it has read the reply. -->
   <logger name="io.grpc.netty.NettyServerHandler" level="ERROR"/>

@@ -26,6 +26,7 @@ import io.silkkv.raftsm.ratis.RatisConsensus;
 import io.silkkv.raftsm.repair.FetchedCopies;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.runtime.FairShare;
+import io.silkkv.raftsm.runtime.Loops;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.raftsm.shard.EngineMerger;
@@ -181,6 +182,7 @@ public final class ReplicaServer implements AutoCloseable {
    * @param engineSettings options of the engines, which may change while they are open
    * @param listener told when the process cannot go on
    * @param channels reaches the gRPC ports of other nodes
+   * @param serving the loops that serve clients; leaders send their entries on them
    * @param space bytes of the disk that received checkpoints may fill now; must not wait
    * @param logSpace bytes of the logs' volume that may be kept for lagging members; must not wait
    * @param nanoTime a clock that never goes back
@@ -196,6 +198,7 @@ public final class ReplicaServer implements AutoCloseable {
       EngineSettings engineSettings,
       ReplicaListener listener,
       PeerChannels channels,
+      Loops serving,
       LongSupplier space,
       LongSupplier logSpace,
       LongSupplier nanoTime)
@@ -207,7 +210,8 @@ public final class ReplicaServer implements AutoCloseable {
         listener,
         new Surroundings(
             Platform.system(nanoTime),
-            RatisConsensus::new,
+            (node, environment, meter, logs) ->
+                new RatisConsensus(node, environment, meter, logs, serving),
             resources.files(),
             engines,
             engines,

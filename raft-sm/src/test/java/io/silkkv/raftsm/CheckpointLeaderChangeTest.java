@@ -19,6 +19,7 @@ import io.silkkv.raftsm.ratis.KvStateMachine;
 import io.silkkv.raftsm.ratis.RaftHost;
 import io.silkkv.raftsm.ratis.ReplicaFiles;
 import io.silkkv.raftsm.repair.PlayedPeers;
+import io.silkkv.raftsm.runtime.Loops;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.shard.Stores;
@@ -122,7 +123,8 @@ class CheckpointLeaderChangeTest {
     host =
         RaftHost.start(
             options,
-            RaftHost.transport(options, files, listener, new ReplicationMeter(), System::nanoTime),
+            RaftHost.transport(
+                options, files, Loops.NONE, listener, new ReplicationMeter(), System::nanoTime),
             group ->
                 new KvStateMachine(
                     2,
@@ -144,13 +146,9 @@ class CheckpointLeaderChangeTest {
                         new LongAdder(),
                         () -> true)),
             listener);
-    host.open(
-        new GroupSpec(
-            GROUP,
-            List.of(
-                new PeerSpec("n1", "127.0.0.1:" + port),
-                new PeerSpec("n2", "127.0.0.1:1"),
-                new PeerSpec("n3", "127.0.0.1:2"))));
+    var self = new PeerSpec("n1", "127.0.0.1:" + port);
+    var played = List.of(new PeerSpec("n2", "127.0.0.1:1"), new PeerSpec("n3", "127.0.0.1:2"));
+    host.open(new GroupSpec(GROUP, List.of(self, played.getFirst(), played.getLast())));
   }
 
   @AfterEach

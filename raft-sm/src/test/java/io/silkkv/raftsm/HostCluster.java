@@ -12,6 +12,7 @@ import io.silkkv.raftsm.options.ReplicaOptions;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.ratis.RaftHost;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
+import io.silkkv.raftsm.runtime.Loops;
 import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.raftsm.transfer.TransferOptions;
 import io.silkkv.raftsm.transport.ReplicationMeter;
@@ -35,6 +36,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.JavaUtils;
 import org.awaitility.Awaitility;
 
 /** Three Raft hosts in this process, connected over loopback, with one group of tally machines. */
@@ -125,6 +127,7 @@ public final class HostCluster implements AutoCloseable {
             RaftHost.transport(
                 options(name),
                 new LocalFileSystem(new IoCounters()),
+                Loops.NONE,
                 listener,
                 new ReplicationMeter(),
                 System::nanoTime),
@@ -206,17 +209,20 @@ public final class HostCluster implements AutoCloseable {
 
   /** Without a target, the leader only steps down. */
   public RaftClientReply transfer(String from, String to) throws IOException {
-    return hosts
-        .get(from)
-        .server()
-        .transferLeadership(
-            new TransferLeadershipRequest(
-                ClientId.randomId(),
-                RaftPeerId.valueOf(from),
-                group(),
-                callId.incrementAndGet(),
-                RaftPeerId.getRaftPeerId(to),
-                5_000));
+    RaftHost host = hosts.get(from);
+    var request =
+        new TransferLeadershipRequest(
+            ClientId.randomId(),
+            RaftPeerId.valueOf(from),
+            group(),
+            callId.incrementAndGet(),
+            RaftPeerId.getRaftPeerId(to),
+            5_000);
+    return host.transport()
+        .transferring(
+            group(),
+            () -> JavaUtils.callAsUnchecked(() -> host.server().transferLeadershipAsync(request)))
+        .join();
   }
 
   void stopAll() {

@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.raftsm.options.RaftSettings;
+import io.silkkv.raftsm.ratis.net.Method;
+import io.silkkv.raftsm.ratis.net.Payload;
+import io.silkkv.raftsm.ratis.net.Refusal;
+import io.silkkv.raftsm.ratis.net.Session;
+import io.silkkv.raftsm.ratis.net.TestPeer;
 import io.silkkv.raftsm.status.ReplicaState;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -20,12 +25,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase;
-import org.apache.ratis.thirdparty.io.grpc.Server;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +43,7 @@ class PlayedFollowerTest {
   private static final String PLAYED = "n1";
 
   private ReplicaCluster cluster;
-  private Server server;
+  private final TestPeer played = new TestPeer(PLAYED);
 
   /** Where the leader's log begins and ends when the follower comes. */
   private long logStart;
@@ -80,9 +80,7 @@ class PlayedFollowerTest {
 
   @AfterEach
   void stop() {
-    if (server != null) {
-      server.shutdownNow();
-    }
+    played.close();
     cluster.close();
   }
 
@@ -91,12 +89,7 @@ class PlayedFollowerTest {
   }
 
   private Follower play(Follower follower) throws IOException {
-    server =
-        NettyServerBuilder.forAddress(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), cluster.raftPort(PLAYED)))
-            .addService(follower)
-            .build()
-            .start();
+    played.answering(follower).listen(cluster.raftPort(PLAYED));
     return follower;
   }
 
@@ -129,7 +122,8 @@ class PlayedFollowerTest {
   }
 
   @Test
-  void anAcknowledgementLostWithItsStreamIsAskedForAgainWithoutAnotherWrite() throws IOException {
+  void anAcknowledgementLostWithItsConnectionIsAskedForAgainWithoutAnotherWrite()
+      throws IOException {
     Follower follower = new Follower(logEnd - 3, 0);
     follower.loseLastAcknowledgement();
     play(follower);
@@ -163,10 +157,10 @@ class PlayedFollowerTest {
   }
 
   /** What the library's server does, reduced to the ends of logs. */
-  private final class Follower extends RaftServerProtocolServiceImplBase {
+  private final class Follower implements Session {
     static final int OFFERS_UNTIL_INSTALLED = 5;
 
-    /** Streams that end without an answer: it stops. */
+    /** Appends that fail: it stops. */
     private int ending;
 
     private long logEnd;
@@ -203,41 +197,35 @@ class PlayedFollowerTest {
       return logEnd >= PlayedFollowerTest.this.logEnd;
     }
 
-    @Override
-    public StreamObserver<AppendEntriesRequestProto> appendEntries(
-        StreamObserver<AppendEntriesReplyProto> replies) {
-      return new Requests<>(replies) {
-        @Override
-        public void onNext(AppendEntriesRequestProto request) {
-          synchronized (Follower.this) {
-            if (ending > 0) {
-              ending--;
-              replies.onCompleted();
-              return;
-            }
-            AppendEntriesReplyProto reply = append(request);
-            if (losing && hasAll()) {
-              losing = false;
-              replies.onCompleted();
-            } else {
-              replies.onNext(reply);
-              acknowledged = Math.max(acknowledged, reply.getMatchIndex());
-            }
-          }
-        }
-      };
-    }
-
     synchronized boolean isInvited() {
       return invited;
     }
 
     @Override
-    public synchronized void startLeaderElection(
-        StartLeaderElectionRequestProto request,
-        StreamObserver<StartLeaderElectionReplyProto> reply) {
-      invited = true;
-      super.startLeaderElection(request, reply);
+    public synchronized CompletableFuture<Payload> answer(Method method, ByteBuffer body)
+        throws IOException {
+      invited |= method == Method.CAMPAIGN;
+      MessageLite reply =
+          switch (method) {
+            case APPEND -> appendOrStop(AppendEntriesRequestProto.parseFrom(body));
+            case OFFER -> install(InstallSnapshotRequestProto.parseFrom(body));
+            default -> throw new Refusal(Refusal.Kind.UNKNOWN_METHOD, "it only follows");
+          };
+      return CompletableFuture.completedFuture(new Payload.Proto(reply));
+    }
+
+    private AppendEntriesReplyProto appendOrStop(AppendEntriesRequestProto request) throws Refusal {
+      if (ending > 0) {
+        ending--;
+        throw new Refusal("it stops");
+      }
+      AppendEntriesReplyProto reply = append(request);
+      if (losing && hasAll() && request.getEntriesCount() > 0) {
+        losing = false;
+        throw new Refusal("it stops");
+      }
+      acknowledged = Math.max(acknowledged, reply.getMatchIndex());
+      return reply;
     }
 
     private AppendEntriesReplyProto append(AppendEntriesRequestProto request) {
@@ -277,19 +265,6 @@ class PlayedFollowerTest {
           .build();
     }
 
-    @Override
-    public StreamObserver<InstallSnapshotRequestProto> installSnapshot(
-        StreamObserver<InstallSnapshotReplyProto> replies) {
-      return new Requests<>(replies) {
-        @Override
-        public void onNext(InstallSnapshotRequestProto request) {
-          synchronized (Follower.this) {
-            replies.onNext(install(request));
-          }
-        }
-      };
-    }
-
     private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) {
       offers++;
       InstallSnapshotReplyProto.Builder reply =
@@ -321,23 +296,6 @@ class PlayedFollowerTest {
           .setCallId(request.getCallId())
           .setSuccess(true)
           .build();
-    }
-  }
-
-  /** A stream that ends when the leader ends it. */
-  private abstract static class Requests<T> implements StreamObserver<T> {
-    private final StreamObserver<?> replies;
-
-    Requests(StreamObserver<?> replies) {
-      this.replies = replies;
-    }
-
-    @Override
-    public void onError(Throwable failure) {}
-
-    @Override
-    public void onCompleted() {
-      replies.onCompleted();
     }
   }
 }

@@ -1,5 +1,9 @@
 package io.silkkv.raftsm;
 
+import io.silkkv.raftsm.ratis.net.Method;
+import io.silkkv.raftsm.ratis.net.Payload;
+import io.silkkv.raftsm.ratis.net.Peer;
+import io.silkkv.raftsm.ratis.net.TestPeer;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -15,23 +19,20 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceStub;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.ProtoUtils;
 
-/** Sends the replica n1 what its peers would, each request on a stream of its own. */
+/** Sends the replica n1 what its peers would, each request on a connection of its own. */
 final class PlayedPeers implements AutoCloseable {
-  private final ManagedChannel channel;
-  private final RaftServerProtocolServiceStub n1;
+  private final TestPeer played = new TestPeer("played");
+  private final Peer n1;
 
   PlayedPeers(int raftPort) {
-    channel = NettyChannelBuilder.forAddress("127.0.0.1", raftPort).usePlaintext().build();
-    n1 = RaftServerProtocolServiceGrpc.newStub(channel);
+    n1 = played.peer("n1", raftPort);
   }
 
   /**
@@ -50,49 +51,50 @@ final class PlayedPeers implements AutoCloseable {
     if (previous != null) {
       request.setPreviousLog(position(previous));
     }
-    Reply<AppendEntriesReplyProto> reply = new Reply<>();
-    n1.appendEntries(reply).onNext(request.build());
-    return reply;
+    return call(Method.APPEND, request.build(), AppendEntriesReplyProto.parser());
   }
 
   CompletableFuture<InstallSnapshotReplyProto> offerCheckpoint(
       String leader, long term, LogEntryProto members) {
-    Reply<InstallSnapshotReplyProto> reply = new Reply<>();
-    n1.installSnapshot(reply)
-        .onNext(
-            InstallSnapshotRequestProto.newBuilder()
-                .setServerRequest(from(leader))
-                .setLeaderTerm(term)
-                .setLastRaftConfigurationLogEntryProto(members)
-                .setNotification(
-                    NotificationProto.newBuilder().setFirstAvailableTermIndex(position(members)))
-                .build());
-    return reply;
+    return call(
+        Method.OFFER,
+        InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(from(leader))
+            .setLeaderTerm(term)
+            .setLastRaftConfigurationLogEntryProto(members)
+            .setNotification(
+                NotificationProto.newBuilder().setFirstAvailableTermIndex(position(members)))
+            .build(),
+        InstallSnapshotReplyProto.parser());
   }
 
   CompletableFuture<RequestVoteReplyProto> askForVote(
       String candidate, long term, LogEntryProto last) {
-    Reply<RequestVoteReplyProto> reply = new Reply<>();
-    n1.requestVote(
+    return call(
+        Method.VOTE,
         RequestVoteRequestProto.newBuilder()
             .setServerRequest(from(candidate))
             .setCandidateTerm(term)
             .setCandidateLastEntry(position(last))
             .build(),
-        reply);
-    return reply;
+        RequestVoteReplyProto.parser());
   }
 
   CompletableFuture<StartLeaderElectionReplyProto> orderElection(
       String leader, LogEntryProto last) {
-    Reply<StartLeaderElectionReplyProto> reply = new Reply<>();
-    n1.startLeaderElection(
+    return call(
+        Method.CAMPAIGN,
         StartLeaderElectionRequestProto.newBuilder()
             .setServerRequest(from(leader))
             .setLeaderLastEntry(position(last))
             .build(),
-        reply);
-    return reply;
+        StartLeaderElectionReplyProto.parser());
+  }
+
+  private <R> CompletableFuture<R> call(Method method, MessageLite request, Parser<R> replies) {
+    return n1.separate()
+        .call(method, new Payload.Proto(request))
+        .thenApply(reply -> JavaUtils.callAsUnchecked(() -> replies.parseFrom(reply)));
   }
 
   private static RaftRpcRequestProto.Builder from(String sender) {
@@ -109,21 +111,6 @@ final class PlayedPeers implements AutoCloseable {
 
   @Override
   public void close() {
-    channel.shutdownNow();
-  }
-
-  private static final class Reply<T> extends CompletableFuture<T> implements StreamObserver<T> {
-    @Override
-    public void onNext(T value) {
-      complete(value);
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      completeExceptionally(failure);
-    }
-
-    @Override
-    public void onCompleted() {}
+    played.close();
   }
 }

@@ -83,7 +83,7 @@ class RaftConnectionsTest {
   }
 
   @Test
-  void aRequestRepeatedOnANewStreamIsNotAcknowledgedBeforeItIsDurable() throws Exception {
+  void aRequestRepeatedOnANewConnectionIsNotAcknowledgedBeforeItIsDurable() throws Exception {
     CompletableFuture<Void> syncing = new CompletableFuture<>();
     CompletableFuture<Void> synced = new CompletableFuture<>();
     cluster.disk(real ->

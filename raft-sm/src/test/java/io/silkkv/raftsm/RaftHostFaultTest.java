@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -28,6 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three Raft hosts that stop, restart and fail. */
 @Tag("system")
 class RaftHostFaultTest {
+  /** Ratis' hook at the start of a follower's append. */
+  private static final String ON_APPEND = "RaftServerImpl.appendEntries";
+
   @TempDir Path directory;
 
   private void awaitApplied(HostCluster cluster, String name, long count) {
@@ -92,12 +94,9 @@ class RaftHostFaultTest {
   }
 
   @Test
-  void failedAppendersGoOnWithoutASnapshotAndAClosedGroupIsFatal() throws Exception {
+  void failedAppendsGoOnWithoutASnapshotAndAClosedGroupIsFatal() throws Exception {
     List<Throwable> causes =
-        List.of(
-            new IllegalStateException("injected"),
-            new InterruptedIOException("injected"),
-            new OutOfMemoryError("injected"));
+        List.of(new IllegalStateException("injected"), new InterruptedIOException("injected"));
     AtomicInteger failures = new AtomicInteger();
     try (HostCluster cluster = new HostCluster(directory, HostCluster.fast()).startAll()) {
       String leader = cluster.awaitLeader();
@@ -106,9 +105,9 @@ class RaftHostFaultTest {
       assertThat(cluster.write(leader, "a").isSuccess()).isTrue();
       awaitApplied(cluster, victim, 1);
       CodeInjectionForTesting.put(
-          GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
+          ON_APPEND,
           (localId, remoteId, args) -> {
-            if (args[0] instanceof AppendEntriesRequestProto append
+            if (args[1] instanceof AppendEntriesRequestProto append
                 && append.getEntriesCount() > 0
                 && append.getServerRequest().getReplyId().toStringUtf8().equals(victim)
                 && failures.get() < causes.size()) {
@@ -120,7 +119,7 @@ class RaftHostFaultTest {
       Awaitility.await().until(() -> failures.get() == causes.size());
       awaitApplied(cluster, victim, 2);
       assertThat(cluster.machine(victim).snapshotRequests()).isZero();
-      // The read gate listens to the new appender: with the other follower gone it must.
+      // With the other follower gone, the read gate must count this one again.
       cluster.stop(other);
       assertThat(cluster.write(leader, "c").isSuccess()).isTrue();
       awaitApplied(cluster, victim, 3);
@@ -135,8 +134,7 @@ class RaftHostFaultTest {
               assertThat(cluster.fatals())
                   .anySatisfy(f -> assertThat(f).startsWith(leader).contains("group 2")));
     } finally {
-      CodeInjectionForTesting.put(
-          GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (localId, remoteId, args) -> false);
+      CodeInjectionForTesting.put(ON_APPEND, (localId, remoteId, args) -> false);
     }
   }
 

@@ -2,8 +2,8 @@ package io.silkkv.raftsm;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.ReadView;
@@ -25,6 +25,7 @@ import io.silkkv.raftsm.options.RaftSettings;
 import io.silkkv.raftsm.options.ReplicaOptions;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.propose.ProposalException;
+import io.silkkv.raftsm.runtime.Loops;
 import io.silkkv.raftsm.status.ReplicaEvent;
 import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.raftsm.transfer.TransferOptions;
@@ -224,6 +225,7 @@ final class ReplicaCluster implements AutoCloseable {
             new Listener(name),
             peer ->
                 Optional.ofNullable(channels.get(peer)).orElseThrow(IllegalArgumentException::new),
+            Loops.NONE,
             space::get,
             space::get,
             () -> System.nanoTime() + skipped.get());

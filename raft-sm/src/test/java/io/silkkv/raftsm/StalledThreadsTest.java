@@ -37,6 +37,7 @@ class StalledThreadsTest {
   private final CompletableFuture<Void> stalled = new CompletableFuture<>();
   private final CompletableFuture<Void> goOn = new CompletableFuture<>();
   private final CompletableFuture<Void> postponed = new CompletableFuture<>();
+  private final CompletableFuture<Void> campaignedAgain = new CompletableFuture<>();
 
   @TempDir private Path directory;
   private HostCluster hosts;
@@ -57,8 +58,12 @@ class StalledThreadsTest {
           @Override
           public FilterReply decide(
               Marker marker, Logger logger, Level level, String text, Object[] of, Throwable t) {
-            if (String.valueOf(text).contains("submit vote requests") && stalled.complete(null)) {
-              goOn.join();
+            if (String.valueOf(text).contains("submit vote requests")) {
+              if (stalled.complete(null)) {
+                goOn.join();
+              } else {
+                campaignedAgain.complete(null);
+              }
             } else if (String.valueOf(text).contains("caught an exception")) {
               postponed.complete(null);
             }
@@ -111,7 +116,7 @@ class StalledThreadsTest {
     assertThat(n1.getInfo().isFollower()).isTrue();
 
     goOn.complete(null);
-    await().until(n1.getInfo()::isCandidate);
+    campaignedAgain.join();
   }
 
   @Test

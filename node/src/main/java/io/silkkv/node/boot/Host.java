@@ -10,7 +10,6 @@ import io.silkkv.router.tls.Musl;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class Host {
   private static final Logger LOG = LoggerFactory.getLogger(Host.class);
 
-  /** The package of the client port's Netty. */
+  /** The package of the node's Netty. */
   private static final String NETTY = "io.netty";
 
   /** The smallest CPU quota, in cores, at which a node keeps its goodput in an overload. */
@@ -77,9 +76,7 @@ public final class Host {
    */
   public static void loadLibraries(Path dataDir) {
     String usable = NativeLibraries.load(dataDir).toString();
-    for (String netty : List.of(NETTY, "org.apache.ratis.thirdparty.io.netty")) {
-      System.getProperties().putIfAbsent(netty + ".native.workdir", usable);
-    }
+    System.getProperties().putIfAbsent(NETTY + ".native.workdir", usable);
     Musl.avoidBoringSsl(NETTY);
   }
 }

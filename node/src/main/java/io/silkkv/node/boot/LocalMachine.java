@@ -141,6 +141,7 @@ public final class LocalMachine implements Machine {
                 engine,
                 listener,
                 channels,
+                threads.get().members(),
                 usableBytes,
                 logSpace,
                 platform.nanoTime()));

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +44,12 @@ public final class GroupState implements AutoCloseable {
   private final Snapshots snapshots;
   private final Replays replays;
   private final ApplyReadAhead readAhead;
+  private final BlindWrites blindWrites;
   private final Executor readers;
   private final SingleFlightTask replaying;
   private final SingleFlightTask snapshotting;
   private final AtomicLong installs = new AtomicLong();
-  private final Object lock = new Object();
+  private final ReentrantLock lock = new ReentrantLock();
 
   /** Held, outside of the lock, while files of the group are written. */
   private final Object storing = new Object();
@@ -114,6 +116,7 @@ public final class GroupState implements AutoCloseable {
         new Replays(stores, earlyChildren, snapshots, log, this::settledIndex, listener, setup);
     this.readers = setup.readers().pool();
     this.readAhead = new ApplyReadAhead(stores, log, setup.readers());
+    this.blindWrites = new BlindWrites(stores, setup.snapshots());
     this.applier = replays.applier(shardSet, () -> snapshots.newest().shardSet(), false);
     this.replaying = new SingleFlightTask(setup.replays());
     this.snapshotting = new SingleFlightTask(setup.snapshots());
@@ -154,7 +157,8 @@ public final class GroupState implements AutoCloseable {
       LogEntry entry, Position at, long bytes, boolean replayed) throws IOException {
     List<@Nullable CommandResult> results = Collections.emptyList();
     boolean changed = false;
-    synchronized (lock) {
+    lock.lock();
+    try {
       if (!closed && at.index() == shardSet.index() + 1) {
         if (entry instanceof LogEntry.Change) {
           snapshots.store();
@@ -169,12 +173,34 @@ public final class GroupState implements AutoCloseable {
         }
       }
       passed = Math.max(passed, at.index());
+    } finally {
+      lock.unlock();
     }
     if (changed && entry instanceof LogEntry.Change change) {
       listener.changed(change.change().describe());
       replayIfDue();
     }
     return results;
+  }
+
+  /**
+   * Runs the {@linkplain #apply application} of the next entry if that cannot block: it reads no
+   * key, and all locks that it needs are free. For the one thread that applies.
+   *
+   * @return whether it has run
+   */
+  public boolean runUnlessBlocking(LogEntry entry, Runnable application) {
+    if (!lock.tryLock()) {
+      return false;
+    }
+    try {
+      return !closed
+          && earlyChildren.isEmpty()
+          && readAhead.isIdle()
+          && blindWrites.runIfFree(entry, shardSet, application);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** As of now; it changes while it is read. */
@@ -184,8 +210,11 @@ public final class GroupState implements AutoCloseable {
 
   /** As of now, between two entries. */
   public ShardSet copy() {
-    synchronized (lock) {
+    lock.lock();
+    try {
       return shardSet.copy();
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -259,12 +288,15 @@ public final class GroupState implements AutoCloseable {
    * @return null when this replica has not applied that far
    */
   public @Nullable ShardSet offer(long minIndex) {
-    synchronized (lock) {
+    lock.lock();
+    try {
       long min = Math.max(minIndex, Math.max(shardSet.changedAt(), snapshots.durable().index()));
       if (offered == null || offered.index() < min) {
         offered = shardSet.copy();
       }
       return isCurrent() && offered.index() >= minIndex ? offered : null;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -276,7 +308,8 @@ public final class GroupState implements AutoCloseable {
       }
       openStores(received, stores);
       snapshots.install(received);
-      synchronized (lock) {
+      lock.lock();
+      try {
         if (received.index() > shardSet.index()) {
           installs.incrementAndGet();
           earlyChildren.clear();
@@ -284,6 +317,8 @@ public final class GroupState implements AutoCloseable {
           applier = replays.applier(shardSet, () -> snapshots.newest().shardSet(), false);
         }
         releaseWhoLeft();
+      } finally {
+        lock.unlock();
       }
     }
     listener.changed("the shards of a checkpoint at index " + received.index() + " are installed");
@@ -300,8 +335,11 @@ public final class GroupState implements AutoCloseable {
   }
 
   private boolean isCurrentBetweenEntries() {
-    synchronized (lock) {
+    lock.lock();
+    try {
       return isCurrent();
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -323,11 +361,14 @@ public final class GroupState implements AutoCloseable {
    */
   public void mirror(ShardSetChange.SplitShard divide, ReplicaStore child, ShardSet from) {
     long parent = divide.shardId();
-    synchronized (lock) {
+    lock.lock();
+    try {
       if (closed || !serves(parent) || !stores.get(parent).holds(divide.split().at())) {
         return;
       }
       earlyChildren.put(parent, child);
+    } finally {
+      lock.unlock();
     }
     long _ = catchUp(child.shardId(), from);
   }
@@ -367,10 +408,13 @@ public final class GroupState implements AutoCloseable {
       if (closed) {
         return;
       }
-      synchronized (lock) {
+      lock.lock();
+      try {
         if (snapshots.isFlushed(shardSet)) {
           snapshots.addCandidate(shardSet);
         }
+      } finally {
+        lock.unlock();
       }
       Snapshots.Candidate next = snapshots.next(shardSet.index());
       try {
@@ -385,8 +429,11 @@ public final class GroupState implements AutoCloseable {
         }
         storeFailed = true;
       }
-      synchronized (lock) {
+      lock.lock();
+      try {
         releaseWhoLeft();
+      } finally {
+        lock.unlock();
       }
     }
   }
@@ -410,8 +457,11 @@ public final class GroupState implements AutoCloseable {
   }
 
   private long settledIndex() {
-    synchronized (lock) {
+    lock.lock();
+    try {
       return closed ? -1 : shardSet.index();
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -446,8 +496,11 @@ public final class GroupState implements AutoCloseable {
   @Override
   public void close() {
     synchronized (storing) {
-      synchronized (lock) {
+      lock.lock();
+      try {
         closed = true;
+      } finally {
+        lock.unlock();
       }
     }
     replays.close();

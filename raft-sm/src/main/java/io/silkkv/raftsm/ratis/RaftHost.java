@@ -7,9 +7,9 @@ import io.silkkv.raftsm.member.GroupSpec;
 import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.ratis.log.VoteStore;
-import io.silkkv.raftsm.ratis.transport.PeerConnections;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import io.silkkv.raftsm.ratis.transport.RatisMember;
+import io.silkkv.raftsm.runtime.Loops;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.raftsm.runtime.Threads;
@@ -108,14 +108,14 @@ public final class RaftHost implements AutoCloseable {
   public static RaftTransport transport(
       ReplicaServerOptions options,
       FileSystem files,
+      Loops serving,
       ReplicaListener listener,
       ReplicationMeter meter,
       LongSupplier nanoTime) {
     return new RaftTransport(
-        options.peerId(),
-        options.raft(),
+        options,
         new VoteStore(files, options.raftDirectory(), options::shardDirectory, listener::fatal),
-        options.tls(),
+        serving,
         meter,
         listener,
         nanoTime);
@@ -141,12 +141,7 @@ public final class RaftHost implements AutoCloseable {
     PrivateDirectories.create(options.removedDirectory());
     transport.votes().prepareAll();
     RaftProperties properties =
-        new RatisProperties(options.raft())
-            .of(
-                options.raftDirectory(),
-                options.removedDirectory(),
-                options.raftHost(),
-                options.raftPort());
+        new RatisProperties(options.raft()).of(options.raftDirectory(), options.removedDirectory());
     LogHeap logHeap =
         new LogHeap(
             properties,
@@ -289,10 +284,6 @@ public final class RaftHost implements AutoCloseable {
     polls.remove(id);
     reported.remove(id);
     leaving.remove(id);
-  }
-
-  public void introduce(List<PeerSpec> peers) {
-    PeerConnections.of(server).setAddresses(peers(peers));
   }
 
   private int groupCount() {

@@ -12,6 +12,7 @@ import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import io.silkkv.raftsm.rollback.MarkStore;
 import io.silkkv.raftsm.rollback.RollbackDetector;
+import io.silkkv.raftsm.runtime.Loops;
 import io.silkkv.raftsm.runtime.Rest;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
@@ -44,12 +45,17 @@ public final class RatisConsensus implements Consensus {
 
   private final RaftHost host;
 
-  /** See {@link Consensus.Starter}. */
+  /**
+   * See {@link Consensus.Starter}.
+   *
+   * @param serving the loops that serve this node's clients
+   */
   public RatisConsensus(
       ReplicaServerOptions options,
       GroupEnvironment environment,
       ReplicationMeter meter,
-      LongSupplier logSpace)
+      LongSupplier logSpace,
+      Loops serving)
       throws IOException {
     this.options = options;
     this.environment = environment;
@@ -63,7 +69,8 @@ public final class RatisConsensus implements Consensus {
             logSpace,
             environment.nanoTime());
     this.transport =
-        RaftHost.transport(options, files, environment.listener(), meter, environment.nanoTime());
+        RaftHost.transport(
+            options, files, serving, environment.listener(), meter, environment.nanoTime());
     this.rollbacks =
         new RollbackDetector(
             options.peerId(),
@@ -122,7 +129,7 @@ public final class RatisConsensus implements Consensus {
         division,
         transport,
         transport.gate(RaftGroupId.valueOf(spec.groupId())),
-        new RaftLogSink(machine.toString(), division));
+        new RaftLogSink(machine.toString(), division, transport));
   }
 
   @Override
@@ -164,7 +171,7 @@ public final class RatisConsensus implements Consensus {
 
   @Override
   public void introduce(List<PeerSpec> peers) {
-    host.introduce(peers);
+    transport.introduce(peers);
   }
 
   @Override

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
 /**
@@ -19,7 +18,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <caption>Every setting that differs from the library's default, or that must not change</caption>
  *   <tr><th>key</th><th>default</th><th>here</th><th>why</th></tr>
  *   <tr><td>raft.rpc.type</td><td>GRPC</td><td>{@link SilkRpcType}</td>
- *       <td>byte counting, read gate, resumed appenders</td></tr>
+ *       <td>our own connections and appenders, and the guards</td></tr>
  *   <tr><td>raft.server.storage.dir, raft.server.removed.groups.dir</td><td>the system's temporary
  *       directory</td><td>in the data directory</td><td>log, vote and term on one file system</td></tr>
  *   <tr><td>raft.server.log.segment.size.max</td><td>32MB</td><td>segmentBytes (8 MiB)</td>
@@ -36,12 +35,10 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *       the leader step down, so it is refused before it gets here</td></tr>
  *   <tr><td>raft.server.log.write.buffer.size</td><td>8MB</td><td>entryBytes + 8</td>
  *       <td>direct memory per group; must hold one entry and its frame</td></tr>
- *   <tr><td>raft.grpc.message.size.max</td><td>64MB</td><td>entryBytes + 2 MiB</td>
- *       <td>must exceed the buffer by 1 MiB</td></tr>
  *   <tr><td>raft.server.log.queue.byte-limit, .element-limit</td><td>64MB, 4096</td>
- *       <td>4 entries of the largest size, 4096</td><td>heap per group</td></tr>
+ *       <td>4 entries of the largest size and 1 MiB, 4096</td><td>heap per group</td></tr>
  *   <tr><td>raft.server.write.byte-limit, .element-limit</td><td>64MB, 4096</td>
- *       <td>4 entries of the largest size, 1024</td><td>heap per led group</td></tr>
+ *       <td>4 entries of the largest size and 1 MiB, 1024</td><td>heap per led group</td></tr>
  *   <tr><td>raft.server.log.force.sync.num</td><td>128</td><td>128</td><td>entries per sync; entries
  *       are batches already</td></tr>
  *   <tr><td>raft.server.log.unsafe-flush.enabled, .async-flush.enabled</td><td>false</td>
@@ -53,11 +50,6 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <tr><td>raft.server.log.append-entries.compose.enabled</td><td>true</td><td>false</td>
  *       <td>a follower would wait for one sync before it takes the next entries</td></tr>
  *   <tr><td>raft.server.log.read.lock.enabled</td><td>true</td><td>true</td><td>safe choice</td></tr>
- *   <tr><td>raft.server.log.appender.wait-time.min</td><td>1ms</td><td>0</td>
- *       <td>it is added to every write</td></tr>
- *   <tr><td>raft.server.log.appender.retry.policy</td><td>1 ms, 1 s, 5 s</td>
- *       <td>1 ms, 100 ms, 1 s</td><td>a follower that comes back is noticed within a second, or within
- *       about 15 s when its old connection stays silent</td></tr>
  *   <tr><td>raft.server.log.corruption.policy</td><td>EXCEPTION</td><td>WARN_AND_RETURN</td>
  *       <td>a torn tail is cut off instead of failing the start</td></tr>
  *   <tr><td>raft.server.log.appender.install.snapshot.enabled</td><td>true</td><td>false</td>
@@ -75,7 +67,6 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <tr><td>raft.server.rpc.timeout.min, .max</td><td>150ms, 300ms</td>
  *       <td>electionTimeoutMin, electionTimeoutMax (1 s, 2 s)</td>
  *       <td>heartbeat load, pauses of the JVM</td></tr>
- *   <tr><td>raft.server.rpc.request.timeout</td><td>3s</td><td>5 s</td><td>slow syncs</td></tr>
  *   <tr><td>raft.server.rpc.slowness.timeout, raft.server.notification.no-leader.timeout</td>
  *       <td>60s</td><td>30 s</td><td>earlier alerts</td></tr>
  *   <tr><td>raft.server.leaderelection.pre-vote</td><td>true</td><td>true</td>
@@ -89,31 +80,17 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <tr><td>raft.server.watch.element-limit</td><td>65536</td><td>4096</td><td>unused</td></tr>
  *   <tr><td>raft.server.threadpool.proxy.cached, .size</td><td>true, 0</td><td>false, 4</td>
  *       <td>bounds how many groups start at once</td></tr>
- *   <tr><td>raft.grpc.server.worker-group.size, raft.grpc.client.worker-group.size</td><td>0</td>
- *       <td>0</td><td>event loops shared by all; own ones make each stop wait 2 s</td></tr>
- *   <tr><td>raft.grpc.server.leader.outstanding.appends.max</td><td>8</td><td>8</td><td></td></tr>
- *   <tr><td>raft.grpc.flow.control.window</td><td>1MB</td><td>4 MiB</td>
- *       <td>all groups share a connection; must hold an entry</td></tr>
- *   <tr><td>raft.grpc.server.heartbeat.channel</td><td>true</td><td>true</td>
- *       <td>heartbeats do not queue behind entries</td></tr>
  * </table>
  */
 record RatisProperties(RaftSettings settings) {
-  private static final int MIB = 1 << 20;
-
   /** Frame of an entry in the library's write buffer. */
   private static final int ENTRY_FRAME_BYTES = 8;
 
-  /** What a message may carry besides its entries. */
-  private static final int MESSAGE_EXTRA_BYTES = 2 * MIB;
-
   /** The library's properties for a node. */
-  RaftProperties of(Path raftDirectory, Path removedDirectory, String host, int port) {
+  RaftProperties of(Path raftDirectory, Path removedDirectory) {
     RaftProperties properties = new RaftProperties();
     properties.set(RaftServerConfigKeys.STORAGE_DIR_KEY, raftDirectory.toString());
     properties.set(RaftServerConfigKeys.REMOVED_GROUPS_DIR_KEY, removedDirectory.toString());
-    properties.set(GrpcConfigKeys.Server.HOST_KEY, host);
-    properties.set(GrpcConfigKeys.Server.PORT_KEY, Integer.toString(port));
     properties.set(RaftConfigKeys.Rpc.TYPE_KEY, SilkRpcType.class.getName());
     chosen().forEach(properties::set);
     return properties;
@@ -125,12 +102,14 @@ record RatisProperties(RaftSettings settings) {
     addLog(all);
     addSnapshots(all);
     addReadsAndElections(all);
-    addTransport(all);
     return all;
   }
 
   private void addLog(Map<String, String> to) {
-    String fewEntries = Long.toString(4L * settings.entryBytes());
+    String fewEntries =
+        Long.toString(
+            (long) RaftSettings.QUEUED_ENTRIES * settings.entryBytes()
+                + RaftSettings.UNPASSED_BYTES);
     to.put(
         RaftServerConfigKeys.Log.SEGMENT_SIZE_MAX_KEY, Integer.toString(settings.segmentBytes()));
     to.put(RaftServerConfigKeys.Log.SEGMENT_CACHE_NUM_MAX_KEY, "1");
@@ -155,8 +134,6 @@ record RatisProperties(RaftSettings settings) {
     to.put(RaftServerConfigKeys.Log.LOG_METADATA_ENABLED_KEY, "false");
     to.put(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, "false");
     to.put(RaftServerConfigKeys.Log.READ_LOCK_ENABLED_KEY, "true");
-    to.put(RaftServerConfigKeys.Log.Appender.WAIT_TIME_MIN_KEY, "0ms");
-    to.put(RaftServerConfigKeys.Log.Appender.RETRY_POLICY_KEY, "1ms,10, 100ms,100, 1s,1000000");
     to.put(
         RaftServerConfigKeys.Log.CORRUPTION_POLICY_KEY,
         RaftServerConfigKeys.Log.CorruptionPolicy.WARN_AND_RETURN.name());
@@ -181,7 +158,6 @@ record RatisProperties(RaftSettings settings) {
     to.put(RaftServerConfigKeys.Read.TIMEOUT_KEY, millis(settings.readTimeout()));
     to.put(RaftServerConfigKeys.Rpc.TIMEOUT_MIN_KEY, millis(settings.electionTimeoutMin()));
     to.put(RaftServerConfigKeys.Rpc.TIMEOUT_MAX_KEY, millis(settings.electionTimeoutMax()));
-    to.put(RaftServerConfigKeys.Rpc.REQUEST_TIMEOUT_KEY, "5000ms");
     to.put(RaftServerConfigKeys.Rpc.SLOWNESS_TIMEOUT_KEY, "30000ms");
     to.put(RaftServerConfigKeys.Notification.NO_LEADER_TIMEOUT_KEY, "30000ms");
     to.put(RaftServerConfigKeys.LeaderElection.PRE_VOTE_KEY, "true");
@@ -191,19 +167,6 @@ record RatisProperties(RaftSettings settings) {
     to.put(RaftServerConfigKeys.Watch.ELEMENT_LIMIT_KEY, "4096");
     to.put(RaftServerConfigKeys.ThreadPool.PROXY_CACHED_KEY, "false");
     to.put(RaftServerConfigKeys.ThreadPool.PROXY_SIZE_KEY, "4");
-  }
-
-  private void addTransport(Map<String, String> to) {
-    to.put(
-        GrpcConfigKeys.MESSAGE_SIZE_MAX_KEY,
-        Integer.toString(settings.entryBytes() + MESSAGE_EXTRA_BYTES));
-    to.put(
-        GrpcConfigKeys.FLOW_CONTROL_WINDOW_KEY,
-        Integer.toString(Math.max(4 * MIB, settings.entryBytes())));
-    to.put(GrpcConfigKeys.Server.WORKER_GROUP_SIZE_KEY, "0");
-    to.put(GrpcConfigKeys.Client.WORKER_GROUP_SIZE_KEY, "0");
-    to.put(GrpcConfigKeys.Server.LEADER_OUTSTANDING_APPENDS_MAX_KEY, "8");
-    to.put(GrpcConfigKeys.Server.HEARTBEAT_CHANNEL_KEY, "true");
   }
 
   private static String millis(Duration duration) {

@@ -1,5 +1,9 @@
 package io.silkkv.raftsm.runtime;
 
+import com.google.common.util.concurrent.ForwardingExecutorService;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -14,6 +18,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +91,30 @@ public final class Threads {
   public static ExecutorService onDemand(ThreadFactory factory) {
     return new ThreadPoolExecutor(
         0, Integer.MAX_VALUE, BURST_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+  }
+
+  /** Runs a task on the caller's thread while a condition holds there, and else on a pool. */
+  public static ExecutorService inPlaceIf(BooleanSupplier condition, ExecutorService pool) {
+    return new ForwardingExecutorService() {
+      @Override
+      protected ExecutorService delegate() {
+        return pool;
+      }
+
+      @Override
+      public void execute(Runnable task) {
+        if (condition.getAsBoolean()) {
+          task.run();
+        } else {
+          pool.execute(task);
+        }
+      }
+    };
+  }
+
+  /** Event loops, each of whose threads starts with its first task. */
+  public static EventLoopGroup loops(String name, int threads, IoHandlerFactory polling) {
+    return new MultiThreadIoEventLoopGroup(threads, numbered(name), polling);
   }
 
   /** After its shutdown it drops new tasks, and those that are not due. */

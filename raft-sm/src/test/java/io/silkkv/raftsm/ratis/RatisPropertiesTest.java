@@ -20,9 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Test;
 
 class RatisPropertiesTest {
@@ -30,8 +28,7 @@ class RatisPropertiesTest {
 
   private final RaftSettings settings = RaftSettings.defaults();
   private final RaftProperties properties =
-      new RatisProperties(settings)
-          .of(Path.of("/d/raft"), Path.of("/d/removed"), "127.0.0.1", 7401);
+      new RatisProperties(settings).of(Path.of("/d/raft"), Path.of("/d/removed"));
 
   @Test
   void everySettingIsInTheTableAndTheOtherWayRound() throws IOException {
@@ -74,10 +71,6 @@ class RatisPropertiesTest {
     assertThat(entry).isGreaterThan(2 * MIB + 64 * 1024);
     assertThat(RaftServerConfigKeys.Log.writeBufferSize(properties).getSize())
         .isGreaterThanOrEqualTo(entry + 8);
-    SizeInBytes message = GrpcConfigKeys.messageSizeMax(properties, line -> {});
-    assertThat(message.getSize()).isGreaterThanOrEqualTo(entry + MIB);
-    assertThat(GrpcConfigKeys.flowControlWindow(properties, line -> {}).getSize())
-        .isGreaterThanOrEqualTo(entry);
     assertThat(RaftServerConfigKeys.Write.byteLimit(properties).getSize())
         .isGreaterThanOrEqualTo(entry);
     assertThat(RaftServerConfigKeys.Log.queueByteLimit(properties).getSize())
@@ -114,8 +107,7 @@ class RatisPropertiesTest {
             7,
             KeptLog.NONE);
     RaftProperties other =
-        new RatisProperties(changed)
-            .of(Path.of("/d/raft"), Path.of("/d/removed"), "127.0.0.1", 7401);
+        new RatisProperties(changed).of(Path.of("/d/raft"), Path.of("/d/removed"));
     assertThat(RaftServerConfigKeys.Rpc.timeoutMin(other).toLong(TimeUnit.MILLISECONDS))
         .isEqualTo(2_000);
     assertThat(RaftServerConfigKeys.Rpc.timeoutMax(other).toLong(TimeUnit.MILLISECONDS))
@@ -126,10 +118,7 @@ class RatisPropertiesTest {
     assertThat(RaftServerConfigKeys.Log.segmentSizeMax(other).getSize()).isEqualTo(16 * MIB);
     assertThat(RaftServerConfigKeys.storageDir(other)).containsExactly(new File("/d/raft"));
     assertThat(RaftServerConfigKeys.removedGroupsDir(other)).isEqualTo(new File("/d/removed"));
-    assertThat(GrpcConfigKeys.Server.host(other)).isEqualTo("127.0.0.1");
-    assertThat(GrpcConfigKeys.Server.port(other)).isEqualTo(7401);
     assertThat(RaftConfigKeys.Rpc.type(other, line -> {})).isInstanceOf(SilkRpcType.class);
-    assertThat(RaftServerConfigKeys.Log.Appender.waitTimeMin(other).getDuration()).isZero();
     for (Map.Entry<String, String> e : new RatisProperties(settings).chosen().entrySet()) {
       assertThat(properties.get(e.getKey())).isEqualTo(e.getValue());
     }

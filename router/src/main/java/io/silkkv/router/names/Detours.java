@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Overrides the addresses at which this class loader's channels reach nodes. Only the test kit sets
- * any, by reflection. Each of its nodes has its own class loader and its own ports at a proxy,
+ * Overrides the addresses at which this class loader's connections reach nodes. Only the test kit
+ * sets any, by reflection. Each of its nodes has its own class loader and its own ports at a proxy,
  * which thus knows who opens a connection. Thread-safe.
  */
 public final class Detours {
@@ -14,7 +14,10 @@ public final class Detours {
 
   private Detours() {}
 
-  /** For the channels that are built from now on. Keys and values are {@code host:port}. */
+  /**
+   * For the channels and connections that are made from now on. Keys and values are {@code
+   * host:port}.
+   */
   public static void add(Map<String, String> byAdvertised) {
     BY_ADVERTISED.putAll(byAdvertised);
   }
@@ -24,7 +27,8 @@ public final class Detours {
     byAdvertised.forEach(BY_ADVERTISED::remove);
   }
 
-  static String of(String advertised) {
+  /** Where to connect for an advertised {@code host:port}. */
+  public static String of(String advertised) {
     return BY_ADVERTISED.getOrDefault(advertised, advertised);
   }
 }

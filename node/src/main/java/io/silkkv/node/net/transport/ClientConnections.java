@@ -12,6 +12,7 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.silkkv.node.net.admission.MemoryPool;
 import io.silkkv.node.platform.config.ClientLimits;
+import io.silkkv.raftsm.runtime.Loops;
 import io.silkkv.router.TrafficClass;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -57,7 +58,7 @@ public final class ClientConnections {
   public void guard(
       NettyServerBuilder server, GrpcThreads threads, List<BindableService> services) {
     ChannelFactory<? extends ServerChannel> channels =
-        new ReflectiveChannelFactory<>(threads.serverChannelType());
+        new ReflectiveChannelFactory<>(Loops.serverChannelType());
     server.channelFactory(() -> {
       ServerChannel listening = channels.newChannel();
       listening.pipeline().addLast(new Acceptor(threads));

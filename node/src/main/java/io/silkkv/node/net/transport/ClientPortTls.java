@@ -18,14 +18,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
-import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
-import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.internal.tcnative.SSL;
 import io.netty.util.AsciiString;
+import io.silkkv.raftsm.runtime.TlsSessions;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.Peer;
@@ -53,12 +50,12 @@ final class ClientPortTls implements ProtocolNegotiator {
 
   private final ProtocolNegotiator http2 = InternalProtocolNegotiators.serverPlaintext();
   private final NodeTls tls;
-  private final SslContext ssl;
+  private final TlsSessions ssl;
 
   private ClientPortTls(NodeTls tls) throws SSLException {
     this.tls = tls;
     this.ssl =
-        withoutResumption(
+        new TlsSessions(
             GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keyManager()))
                 .trustManager(tls.deferredTrust())
                 .clientAuth(ClientAuth.OPTIONAL)
@@ -86,22 +83,6 @@ final class ClientPortTls implements ProtocolNegotiator {
       return new ServerCall.Listener<>() {};
     }
     return next.startCall(call, headers);
-  }
-
-  /** A resumed session would keep the certificates from before a rotation. */
-  private static SslContext withoutResumption(SslContextBuilder builder) throws SSLException {
-    SslContext context = builder.sessionTimeout(1).build();
-    if (context instanceof ReferenceCountedOpenSslContext boringSsl) {
-      boringSsl.sessionContext().setSessionCacheEnabled(false);
-    }
-    return context;
-  }
-
-  /** Netty turns on the session tickets of TLS 1.3 for each engine, whatever its context says. */
-  private static void sendNoTickets(SslHandler handler) {
-    if (handler.engine() instanceof ReferenceCountedOpenSslEngine boringSsl) {
-      SSL.setOptions(boringSsl.sslPointer(), SSL.SSL_OP_NO_TICKET);
-    }
   }
 
   /** Past gRPC, whose graceful close would let open streams go on. */
@@ -194,7 +175,6 @@ final class ClientPortTls implements ProtocolNegotiator {
         context.pipeline().remove(this);
         if (bytes.getByte(bytes.readerIndex()) == NodeTls.HANDSHAKE_RECORD) {
           SslHandler handler = ssl.newHandler(context.alloc());
-          sendNoTickets(handler);
           handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
           context.pipeline().addFirst(handler);
         } else {

@@ -4,6 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import io.silkkv.raftsm.runtime.Loops;
 import io.silkkv.router.Limits;
 import io.silkkv.router.names.NodeResolver;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,7 @@ public final class Dialer {
     return builder(address, credentials)
         .userAgent(ClientConnections.NODE_AGENT)
         .eventLoopGroup(threads.loops())
-        .channelType(threads.channelType())
+        .channelType(Loops.channelType())
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
         // Replies are handled on the loop that read them; see GrpcThreads.
         .directExecutor()

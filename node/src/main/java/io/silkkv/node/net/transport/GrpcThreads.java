@@ -6,17 +6,9 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.EventExecutor;
 import io.silkkv.node.platform.EventLoops;
+import io.silkkv.raftsm.runtime.Loops;
 import io.silkkv.raftsm.runtime.Threads;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +31,6 @@ public final class GrpcThreads implements EventLoops, AutoCloseable {
   private final EventLoopGroup loops;
   private final Map<Thread, Executor> loopOfThread = new ConcurrentHashMap<>();
   private final Map<EventLoop, LoopLag> lags = new ConcurrentHashMap<>();
-  private final boolean epoll = Epoll.isAvailable();
 
   /**
    * Gives accepted connections to the loops in turn. Netty's own turn also advances with every task
@@ -52,7 +42,7 @@ public final class GrpcThreads implements EventLoops, AutoCloseable {
 
     EvenLoops(int threads, IoHandlerFactory polling) {
       super(threads, Threads.numbered("silkkv-grpc"), polling);
-      members = StreamSupport.stream(spliterator(), false).map(EventLoop.class::cast).toList();
+      members = Loops.of(this).members();
     }
 
     @Override
@@ -67,8 +57,7 @@ public final class GrpcThreads implements EventLoops, AutoCloseable {
    *     is busy with the log
    */
   public GrpcThreads(int loopThreads) {
-    IoHandlerFactory polling = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    loops = new EvenLoops(loopThreads, polling);
+    loops = new EvenLoops(loopThreads, Loops.polling());
     for (EventExecutor loop : loops) {
       loop.execute(() -> loopOfThread.put(Thread.currentThread(), loop));
     }
@@ -122,12 +111,9 @@ public final class GrpcThreads implements EventLoops, AutoCloseable {
     }
   }
 
-  public Class<? extends ServerChannel> serverChannelType() {
-    return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
-  }
-
-  public Class<? extends SocketChannel> channelType() {
-    return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+  /** For raft-sm, whose leaders send their entries on them. */
+  public Loops members() {
+    return Loops.of(loops);
   }
 
   /** Ends the loops, after the servers and channels on them. Waits up to five seconds. */

@@ -14,9 +14,6 @@ import org.slf4j.LoggerFactory;
  * could not be started, whose work nobody does, and an event loop that has ended. Thread-safe.
  */
 final class LoggedErrors extends UnsynchronizedAppenderBase<ILoggingEvent> {
-  /** It logs the errors of followers as if they were its own. */
-  private static final String APPENDER = "org.apache.ratis.grpc.server.GrpcLogAppender";
-
   /** How Netty says that an event loop ends. */
   private static final String LOOP_ENDED = "Unexpected exception from an event executor";
 
@@ -39,7 +36,6 @@ final class LoggedErrors extends UnsynchronizedAppenderBase<ILoggingEvent> {
   @Override
   protected void append(ILoggingEvent event) {
     if (!(event.getThrowableProxy() instanceof ThrowableProxy logged)
-        || event.getLoggerName().equals(APPENDER)
         || event.getLoggerName().equals(FaultHandler.class.getName())) {
       return;
     }

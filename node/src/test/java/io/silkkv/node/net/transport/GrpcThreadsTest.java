@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.handler.ssl.OpenSsl;
+import io.silkkv.raftsm.runtime.Loops;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -26,7 +27,7 @@ class GrpcThreadsTest {
     Set<Executor> used = new HashSet<>();
     try (GrpcThreads threads = new GrpcThreads(4)) {
       for (int i = 0; i < 4; i++) {
-        Channel connection = threads.channelType().getConstructor().newInstance();
+        Channel connection = Loops.channelType().getConstructor().newInstance();
         used.add(threads.loops().register(connection).sync().channel().eventLoop());
         threads.current().execute(() -> {});
       }

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.silkkv.raftsm.runtime.Loops;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -42,7 +43,7 @@ class SocketReadsTest {
       Channel channel =
           new Bootstrap()
               .group(loop)
-              .channel(threads.channelType())
+              .channel(Loops.channelType())
               .option(ChannelOption.AUTO_READ, false)
               .option(ChannelOption.SO_RCVBUF, 1 << 20)
               .option(ChannelOption.RECVBUF_ALLOCATOR, new SocketReads(loop, never, wait))

@@ -73,7 +73,6 @@ class UncaughtErrorsTest {
   @Test
   void aThreadThatALibraryCouldNotStartIsFoundInTheLog() {
     log("org.apache.ratis.server.impl.LeaderElection", "failed", new IOException(noThread()));
-    log("org.apache.ratis.grpc.server.GrpcLogAppender", "failed", noThread());
     log("io.netty.Allocator", "failed", new OutOfMemoryError("Cannot reserve direct memory"));
     assertThat(faults.fault()).as("of another node, or handled").isNull();
 

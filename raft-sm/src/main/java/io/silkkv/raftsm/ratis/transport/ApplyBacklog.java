@@ -2,22 +2,18 @@ package io.silkkv.raftsm.ratis.transport;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.command.EntryCompression;
+import io.silkkv.raftsm.ratis.net.Refusal;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.Context;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Requests are counted into windows, by the size of their entries before compression. A new
  * window opens once the one before the last is applied, as far as it is committed. Until then the
- * stream's thread polls, and flow control stops the leader. It does the same while the disk has no
+ * request's thread polls, and the leader's window stops it. It does the same while the disk has no
  * space for a request: a leader that has not heard of that yet, or sends what was written while
  * this node was down, would end it. Thread-safe.
  */
-final class ApplyBacklog implements ServerInterceptor {
+final class ApplyBacklog {
   private static final long POLL_NANOS = 1_000_000;
   private static final long MIN_WINDOW_BYTES = 1 << 20;
   private static final long MAX_WINDOW_BYTES = 8 << 20;
@@ -66,21 +62,6 @@ final class ApplyBacklog implements ServerInterceptor {
     windows.remove(group);
   }
 
-  @Override
-  public <Q, R> ServerCall.Listener<Q> interceptCall(
-      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-      @Override
-      public void onMessage(Q message) {
-        if (!(message instanceof AppendEntriesRequestProto request)
-            || request.getEntriesCount() == 0
-            || awaitCapacity(request)) {
-          super.onMessage(message);
-        }
-      }
-    };
-  }
-
   /** Whether the group has started, and its next request passes without a wait. */
   boolean hasCapacity(RaftGroupId group) {
     Window window = windows.get(group);
@@ -104,23 +85,27 @@ final class ApplyBacklog implements ServerInterceptor {
     return Math.max(MIN_WINDOW_BYTES, Math.min(MAX_WINDOW_BYTES, share));
   }
 
-  /** False when the stream ended first. */
-  private boolean awaitCapacity(AppendEntriesRequestProto request) {
-    RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
+  /**
+   * Waits until a request may pass, and counts it.
+   *
+   * @param abandoned ends the wait with a refusal
+   */
+  void awaitCapacity(
+      RaftGroupId group, AppendEntriesRequestProto request, BooleanSupplier abandoned)
+      throws Refusal {
     Window window = windows.get(group);
-    if (window == null) {
-      return true;
+    if (window == null || request.getEntriesCount() == 0) {
+      return;
     }
     long limit = windowBytes();
     long due = window.mustBeApplied(limit);
     while ((due >= 0 && stillApplies(group, due)) || !diskTakes.test(request.getSerializedSize())) {
-      if (Context.current().isCancelled()) {
-        return false;
+      if (abandoned.getAsBoolean()) {
+        throw new Refusal("the connection has ended");
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
     window.add(request, limit);
-    return true;
   }
 
   private boolean stillApplies(RaftGroupId group, long index) {
@@ -132,7 +117,8 @@ final class ApplyBacklog implements ServerInterceptor {
   }
 
   /**
-   * The newest requests of a group. It outlives a stream, or each new one would add to the heap.
+   * The newest requests of a group. It outlives a connection, or each new one would add to the
+   * heap.
    */
   private static final class Window {
     @GuardedBy("this")

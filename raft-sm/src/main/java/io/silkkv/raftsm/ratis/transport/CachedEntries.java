@@ -6,12 +6,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evicts the entries that no member needs from the cache of a log's open segment. Ratis would keep
  * them until two more segments have begun, so garbage collections would copy each entry twice. If
- * an evicted entry is read after all, Ratis loads its segment from the file. For one thread.
+ * an evicted entry is read after all, Ratis loads its segment from the file. One thread ticks.
  */
 public final class CachedEntries {
   /** An entry stays for one or two such periods: a handover may replay the newest entries. */
@@ -30,6 +32,16 @@ public final class CachedEntries {
   public CachedEntries(RaftServer.Division division) {
     this.division = division;
     this.cache = RatisMember.LOG_CACHE.get(division.getRaftLog());
+  }
+
+  /** An entry of the open segment; null unless it is cached. Takes no lock, and reads no file. */
+  @Nullable LogEntryProto find(long term, long index) {
+    Object segment = RatisMember.OPEN_SEGMENT.get(cache);
+    return segment == null
+        ? null
+        : (LogEntryProto)
+            ((Map<?, ?>) RatisMember.CACHED_ENTRIES.get(segment))
+                .get(TermIndex.valueOf(term, index));
   }
 
   /** Call it every 100 ms, except while a replay is expected. Never waits. */

@@ -34,7 +34,7 @@ record DivisionLog(
     implements StallDetector.Log {
   private static final Logger LOG = LoggerFactory.getLogger(DivisionLog.class);
 
-  /** Ratis answers once its appenders have stopped, and one may be reading the stalled disk. */
+  /** Ratis steps down under its lock, whose holder may wait for the stalled disk. */
   private static final long STEP_DOWN_MILLIS = 150;
 
   @Override
@@ -45,7 +45,7 @@ record DivisionLog(
   @Override
   public long sentIndex() {
     long sent = -1;
-    for (SilkLogAppender appender : transfer.appenders()) {
+    for (Appender appender : transfer.appenders()) {
       sent = Math.max(sent, appender.getFollower().getNextIndex() - 1);
     }
     return sent;
@@ -87,9 +87,9 @@ record DivisionLog(
   public CompletableFuture<Optional<Duration>> takeoverCheck(String follower, Duration limit) {
     long bytes =
         transfer.appenders().stream()
-            .map(SilkLogAppender::getFollowerId)
+            .map(Appender::getFollowerId)
             .filter(peer -> answers(peer.toString()))
-            .mapToLong(transport.entryStreams()::unansweredBytes)
+            .mapToLong(transport::unansweredBytes)
             .max()
             .orElse(0);
     return CompletableFuture.supplyAsync(
@@ -98,7 +98,7 @@ record DivisionLog(
   }
 
   private @Nullable FollowerInfo follower(String peerId) {
-    for (SilkLogAppender appender : transfer.appenders()) {
+    for (Appender appender : transfer.appenders()) {
       if (appender.getFollowerId().toString().equals(peerId)) {
         return appender.getFollower();
       }
@@ -150,8 +150,9 @@ record DivisionLog(
    * A successor that has missed the notice would lose. It campaigns by itself, as after a crash.
    */
   private void orderElection(RaftPeerId successor, TermIndex matched) throws IOException {
-    if (LeaseNotice.send(division, matched.getTerm(), successor)) {
-      CandidateServices.grpc(division.getRaftServer())
+    if (LeaseNotice.send(transport.calls(), division, matched.getTerm(), successor)) {
+      transport
+          .calls()
           .startLeaderElection(
               StartLeaderElectionRequestProto.newBuilder()
                   .setServerRequest(LeaseNotice.header(division, successor))

@@ -5,15 +5,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     (shardId:varint writeRate:varint)*
  * </pre>
  */
-record LagReports(Function<RaftGroupId, @Nullable ApplyLag> lags) implements ServerInterceptor {
+record LagReports(Function<RaftGroupId, @Nullable ApplyLag> lags) {
   private static final int FIELD = 1000;
 
   static AppendEntriesReplyProto add(ApplyLag.Report report, AppendEntriesReplyProto reply) {
@@ -62,31 +58,29 @@ record LagReports(Function<RaftGroupId, @Nullable ApplyLag> lags) implements Ser
     }
   }
 
-  @Override
-  public <Q, R> ServerCall.Listener<Q> interceptCall(
-      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    return next.startCall(
-        new SimpleForwardingServerCall<>(call) {
-          /** The last report on this stream, whose replies are sent one after the other. */
-          private ApplyLag.@Nullable Report told;
+  Reporter newReporter(RaftGroupId group) {
+    return new Reporter(() -> lags.apply(group));
+  }
 
-          @SuppressWarnings("unchecked") // R is the type that was tested for.
-          @Override
-          public void sendMessage(R message) {
-            super.sendMessage(
-                message instanceof AppendEntriesReplyProto reply ? (R) withNews(reply) : message);
-          }
+  /** The follower's side, for one group on one connection. */
+  static final class Reporter {
+    private final Supplier<@Nullable ApplyLag> lag;
 
-          private AppendEntriesReplyProto withNews(AppendEntriesReplyProto reply) {
-            ApplyLag lag =
-                lags.apply(RaftGroupId.valueOf(reply.getServerReply().getRaftGroupId().getId()));
-            if (lag == null || (!reply.getIsHearbeat() && lag.own().equals(told))) {
-              return reply;
-            }
-            told = lag.own();
-            return add(told, reply);
-          }
-        },
-        headers);
+    /** The last report. */
+    private volatile ApplyLag.@Nullable Report told;
+
+    private Reporter(Supplier<@Nullable ApplyLag> lag) {
+      this.lag = lag;
+    }
+
+    AppendEntriesReplyProto addTo(AppendEntriesReplyProto reply) {
+      ApplyLag known = lag.get();
+      ApplyLag.Report report = known == null ? null : known.own();
+      if (report == null || (!reply.getIsHearbeat() && report.equals(told))) {
+        return reply;
+      }
+      told = report;
+      return add(report, reply);
+    }
   }
 }

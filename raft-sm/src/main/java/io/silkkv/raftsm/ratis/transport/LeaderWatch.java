@@ -4,6 +4,8 @@ import io.silkkv.raftsm.consensus.Elections;
 import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.consensus.StallDetector;
 import io.silkkv.raftsm.pulse.Pulse;
+import io.silkkv.raftsm.ratis.net.Network;
+import io.silkkv.raftsm.ratis.net.Peer;
 import io.silkkv.raftsm.runtime.Threads;
 import java.time.Duration;
 import java.util.HashSet;
@@ -25,7 +27,6 @@ final class LeaderWatch implements Pulse.Listener {
   private final RaftTransport transport;
   private final Duration electionTimeout;
   private final long startedAt;
-  private final PulseStreams streams;
   private final Pulse pulse;
   private final Elections elections;
 
@@ -39,7 +40,7 @@ final class LeaderWatch implements Pulse.Listener {
   private final ConcurrentMap<RaftGroupId, LeaderMonitor> monitors = new ConcurrentHashMap<>();
 
   /**
-   * @param transport needs only its clock and its pool so far
+   * @param transport needs only its clock, its pool and its network so far
    */
   LeaderWatch(String peerId, Duration electionTimeout, RaftTransport transport) {
     this.transport = transport;
@@ -47,25 +48,20 @@ final class LeaderWatch implements Pulse.Listener {
     this.startedAt = transport.nanoTime().getAsLong();
     this.pulseThread = Threads.timer(peerId + "-pulse", 1);
     this.electionThread = Threads.timer(peerId + "-vacancies", 1);
-    this.streams =
-        new PulseStreams(
-            peer -> transport.connections().redial(peer),
-            transport::reconnect,
-            transport.blocking());
     this.pulse =
         new Pulse(
-            peerId, streams, this::members, electionTimeout, pulseThread, transport.nanoTime());
+            peerId,
+            new PulseCalls(transport.network()),
+            this::members,
+            electionTimeout,
+            pulseThread,
+            transport.nanoTime());
     this.elections =
         new Elections(pulse, electionThread, transport.blocking(), transport.nanoTime());
   }
 
   Pulse pulse() {
     return pulse;
-  }
-
-  /** For short tasks that never wait. */
-  ScheduledExecutorService timer() {
-    return pulseThread;
   }
 
   void start() {
@@ -122,11 +118,24 @@ final class LeaderWatch implements Pulse.Listener {
     return members;
   }
 
+  /** Opens the connections that a group's next leader needs, so that it waits for no handshake. */
+  void connectAhead() {
+    Network network = transport.network();
+    groups.forEach((id, group) -> {
+      for (String member : group.view().peers()) {
+        Peer peer = network.peer(member);
+        if (peer.isReached()) {
+          var _ = peer.entries(transport.loopOf(id));
+          var _ = peer.leaderChecks(network.loopOfLeaderChecks());
+        }
+      }
+    });
+  }
+
   /** It still answers the beats of others, until the server closes. */
   void close() {
     pulse.stop();
     electionThread.shutdown();
     pulseThread.shutdown();
-    streams.close();
   }
 }

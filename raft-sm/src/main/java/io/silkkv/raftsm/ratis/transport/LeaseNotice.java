@@ -36,7 +36,8 @@ final class LeaseNotice {
   }
 
   /** Returns whether the successor has understood it. Blocks. */
-  static boolean send(RaftServer.Division leader, long term, RaftPeerId successor) {
+  static boolean send(
+      PeerCalls calls, RaftServer.Division leader, long term, RaftPeerId successor) {
     RequestVoteRequestProto notice =
         RequestVoteRequestProto.newBuilder()
             .setServerRequest(header(leader, successor).setToLeader(true))
@@ -45,10 +46,7 @@ final class LeaseNotice {
             .setCandidateLastEntry(TermIndexProto.getDefaultInstance())
             .build();
     try {
-      return CandidateServices.grpc(leader.getRaftServer())
-          .requestVote(notice)
-          .getServerReply()
-          .getSuccess();
+      return calls.requestVote(notice).getServerReply().getSuccess();
     } catch (IOException | RuntimeException failure) {
       LOG.debug("{}: the promises of its voters end by time", leader.getMemberId(), failure);
       return false;

@@ -1,5 +1,8 @@
 package io.silkkv.raftsm.ratis.transport;
 
+import io.silkkv.raftsm.ratis.net.Connection;
+import io.silkkv.raftsm.ratis.net.Method;
+import io.silkkv.raftsm.ratis.net.Payload;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -7,8 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import org.apache.ratis.util.IOUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +46,7 @@ final class LinkProbes {
     if (probe.equals(own)) {
       try {
         own.took.complete(Optional.of(send(peer, own.bytes, limit)));
-      } catch (IOException | StatusRuntimeException failure) {
+      } catch (IOException failure) {
         LOG.debug("{} bytes did not reach {} within {}", own.bytes, peer, limit, failure);
       } finally {
         running.remove(peer);
@@ -58,19 +59,17 @@ final class LinkProbes {
 
   private Duration send(RaftPeerId peer, long bytes, Duration limit) throws IOException {
     long began = transport.nanoTime().getAsLong();
-    SideChannels.Separate connection = transport.sideChannels().open(peer);
+    Connection connection = transport.network().peer(peer.toString()).separate();
     try {
       for (long sent = 0; sent < bytes; ) {
         long size = Math.min(bytes - sent, Math.min(MAX_MESSAGE_BYTES, MIN_BYTES + sent));
         Duration left = limit.minusNanos(transport.nanoTime().getAsLong() - began);
-        var _ =
-            TakeoverCheckCalls.call(
-                connection.channel(), TakeoverCheckCalls.CARRY, new byte[(int) size], left);
+        var _ = connection.call(Method.CARRY, new Payload.Bytes(new byte[(int) size]), left);
         sent += size;
       }
       return Duration.ofNanos(transport.nanoTime().getAsLong() - began);
     } finally {
-      transport.blocking().execute(() -> IOUtils.cleanup(LOG, connection.owner()));
+      connection.close();
     }
   }
 }

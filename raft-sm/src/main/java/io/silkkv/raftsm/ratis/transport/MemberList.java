@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import java.util.function.Consumer;
+import java.io.IOException;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -11,6 +11,8 @@ import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.function.CheckedFunction;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,22 +33,25 @@ final class MemberList {
   }
 
   /** Lets Ratis handle a request that has entries. */
-  void append(AppendEntriesRequestProto request, Runnable ratis) {
+  <R> R append(AppendEntriesRequestProto request, CheckedSupplier<R, IOException> ratis)
+      throws IOException {
     RaftServer.Division division = lookup.get();
     if (division == null || !division.getInfo().isAlive()) {
-      ratis.run();
-      return;
+      return ratis.get();
     }
     RaftLog log = division.getRaftLog();
     long first = request.getEntries(0).getIndex();
     // Ratis refuses a request that begins with a committed entry.
     boolean overlaps = first > log.getLastCommittedIndex() && first < log.getNextIndex();
     RaftConfiguration before = division.getRaftConf();
-    ratis.run();
-    if (overlaps) {
-      reread(division, first);
+    try {
+      return ratis.get();
+    } finally {
+      if (overlaps) {
+        reread(division, first);
+      }
+      noteChange(division, before, request.getLeaderTerm());
     }
-    noteChange(division, before, request.getLeaderTerm());
   }
 
   private static void reread(RaftServer.Division division, long from) {
@@ -70,20 +75,25 @@ final class MemberList {
   }
 
   /** Lets Ratis handle a checkpoint notice, without its members if they are outdated. */
-  void offer(InstallSnapshotRequestProto notice, Consumer<InstallSnapshotRequestProto> ratis) {
+  <R> R offer(
+      InstallSnapshotRequestProto notice,
+      CheckedFunction<InstallSnapshotRequestProto, R, IOException> ratis)
+      throws IOException {
     RaftServer.Division division = lookup.get();
     if (division == null) {
-      ratis.accept(notice);
-      return;
+      return ratis.apply(notice);
     }
     RaftConfiguration before = division.getRaftConf();
     long index = notice.getLastRaftConfigurationLogEntryProto().getIndex();
     boolean outdated =
         notice.getLeaderTerm() < division.getInfo().getCurrentTerm()
             || (notice.getLeaderTerm() == term && index < before.getLogEntryIndex());
-    ratis.accept(
-        outdated ? notice.toBuilder().clearLastRaftConfigurationLogEntryProto().build() : notice);
-    noteChange(division, before, notice.getLeaderTerm());
+    try {
+      return ratis.apply(
+          outdated ? notice.toBuilder().clearLastRaftConfigurationLogEntryProto().build() : notice);
+    } finally {
+      noteChange(division, before, notice.getLeaderTerm());
+    }
   }
 
   private void noteChange(RaftServer.Division division, RaftConfiguration before, long leaderTerm) {

@@ -1,22 +1,35 @@
 package io.silkkv.raftsm.ratis.transport;
 
+import io.netty.channel.EventLoop;
 import io.silkkv.raftsm.consensus.LeaderCheck;
 import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.consensus.StallDetector;
 import io.silkkv.raftsm.group.ApplyLag;
+import io.silkkv.raftsm.member.PeerSpec;
 import io.silkkv.raftsm.options.RaftSettings;
+import io.silkkv.raftsm.options.ReplicaServerOptions;
 import io.silkkv.raftsm.pulse.Pulse;
 import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.VoteStore;
+import io.silkkv.raftsm.ratis.net.Endpoint;
+import io.silkkv.raftsm.ratis.net.Identity;
+import io.silkkv.raftsm.ratis.net.Network;
+import io.silkkv.raftsm.ratis.net.RaftTls;
+import io.silkkv.raftsm.ratis.net.Session;
+import io.silkkv.raftsm.ratis.previous.GrpcPeers;
+import io.silkkv.raftsm.runtime.Loops;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.status.ReplicaEvent;
 import io.silkkv.raftsm.status.ReplicaListener;
 import io.silkkv.raftsm.transport.ReplicationMeter;
-import io.silkkv.router.tls.NodeTls;
+import io.silkkv.router.HostPort;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,12 +39,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -39,8 +54,8 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's additions to the Raft transport. Created before the Raft server, which finds it in its
- * {@link #parameters()}; {@link #attach} closes the circle. Thread-safe.
+ * One node's transport for Ratis, with its guards. Created before the Raft server, which finds it
+ * in its {@link #parameters()}; {@link #attach} closes the circle. Thread-safe.
  */
 public final class RaftTransport {
   private static final String PARAMETER = "silkkv.raft.transport";
@@ -48,11 +63,16 @@ public final class RaftTransport {
   /** A leader reconnects to a follower that answers nothing well within this time. */
   private static final long LEADER_MEMORY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /** What a request may carry besides one entry of the largest size. */
+  private static final int REQUEST_EXTRA_BYTES = 2 << 20;
+
+  private static final long CONNECT_AHEAD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final String peerId;
+  private final HostPort address;
   private final RaftSettings settings;
   private final LeaseLength lease;
   private final VoteStore votes;
-  private final NodeTls tls;
   private final LongSupplier nanoTime;
   private final ReplicationMeter meter;
   private final Consumer<ReplicaEvent> events;
@@ -60,6 +80,7 @@ public final class RaftTransport {
   private final ConcurrentMap<RaftGroupId, TransferFinish> transfers = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, PromotionGate> probations = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, ApplyLag> lags = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, LoopCommits> commits = new ConcurrentHashMap<>();
   private final LagReports lagReports = new LagReports(lags::get);
 
   private final LeaderWatch leaders;
@@ -68,107 +89,119 @@ public final class RaftTransport {
   private final TermGuard terms;
   private final DeadElections deadElections;
   private final MarkExchange marks = new MarkExchange();
-  private final IncarnationGuard incarnation;
+  private final GrpcPeers previousRelease;
+  private final Network network;
+  private final PeerCalls calls;
+  private final GuardedServer guarded;
   private final TakeoverChecks takeoverChecks;
-  private final EntryStreams entryStreams;
-  private final LeaderCheckStreams rollCallStreams;
+  private final StuckConnections stuck = new StuckConnections(this);
+  private final LeaderCheckCalls leaderCheckCalls;
   private final LeaderCheck leaderCheck;
-  private final Set<RenewedAppender> appenders = ConcurrentHashMap.newKeySet();
+  private final AtomicLong appendersMade = new AtomicLong();
   private final Set<RaftGroupId> admitted = ConcurrentHashMap.newKeySet();
   private final Set<RaftGroupId> forbidden = ConcurrentHashMap.newKeySet();
   private volatile @Nullable RaftServer server;
 
-  /**
-   * Runs the callbacks of streams that may block, on at most one thread for each, and the blocking
-   * steps of a change of leader, a few for a group. It needs no shutdown: the last callback may
-   * come after the server has closed, and idle threads end.
-   */
-  private final Executor streams;
+  /** Confined to the thread that ticks. */
+  private long connectedAheadAt;
 
   /**
-   * @param peerId this node's Raft peer id
+   * Runs what may block: a few requests of peers for each group, a read of the log for each
+   * follower, and the steps of a change of leader. It needs no shutdown: the last task may come
+   * after the server has closed, and idle threads end.
+   */
+  private final Executor blocking;
+
+  /**
    * @param votes where a vote is recorded before anybody hears of it
+   * @param serving the loops that serve this node's clients
    * @param nanoTime a clock that never goes back
    */
   public RaftTransport(
-      String peerId,
-      RaftSettings settings,
+      ReplicaServerOptions options,
       VoteStore votes,
-      NodeTls tls,
+      Loops serving,
       ReplicationMeter meter,
       ReplicaListener listener,
       LongSupplier nanoTime) {
-    this.peerId = peerId;
-    this.settings = settings;
+    this.peerId = options.peerId();
+    this.address = new HostPort(options.raftHost(), options.raftPort());
+    this.settings = options.raft();
     this.lease = new LeaseLength(settings);
     this.meter = meter;
     this.events = listener::event;
     this.votes = votes;
-    this.tls = tls;
     this.nanoTime = nanoTime;
-    this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
-    this.deadElections = new DeadElections(forbidden::contains, streams);
-    this.terms = new TermGuard(this::division, deadElections::check, settings.electionTimeoutMin());
-    this.incarnation = new IncarnationGuard(peerId, listener.incarnation());
+    this.connectedAheadAt = nanoTime.getAsLong();
+    this.blocking = Threads.onDemand(Threads.named(peerId + "-raft-call"));
+    this.deadElections = new DeadElections(forbidden::contains, blocking);
+    Duration timeout = settings.electionTimeoutMin();
+    this.terms = new TermGuard(this::division, deadElections::check, timeout);
+    var identity = new Identity(peerId, listener.incarnation(), timeout, lease::limitBy);
+    int maxBodyBytes = settings.entryBytes() + REQUEST_EXTRA_BYTES;
+    this.previousRelease = new GrpcPeers(identity, this::newSession, maxBodyBytes);
+    var tls = new RaftTls(options.tls());
+    this.network =
+        new Network(
+            new Endpoint(identity, tls, previousRelease, maxBodyBytes, blocking),
+            serving,
+            nanoTime);
+    this.calls = new PeerCalls(network, marks);
     this.takeoverChecks = new TakeoverChecks(peerId, this);
-    this.entryStreams = new EntryStreams(this, new QuickReplies(lease, streams));
-    this.rollCallStreams = new LeaderCheckStreams(peer -> sideChannels().heartbeats(peer), streams);
-    this.leaders = new LeaderWatch(peerId, settings.electionTimeoutMin(), this);
-    LeaderCheck.Transport checks =
-        (peer, questions) -> {
-          if (LeaderCheck.areOfClients(questions)) {
-            pulse().worked();
-          }
-          return rollCallStreams.ask(peer, questions);
-        };
-    this.leaderCheck = new LeaderCheck(checks, leaders.timer());
+    this.leaderCheckCalls = new LeaderCheckCalls(network);
+    this.leaders = new LeaderWatch(peerId, timeout, this);
+    this.leaderCheck = new LeaderCheck(this::checkLeader, network.loopOfLeaderChecks());
+    this.guarded = new GuardedServer(this, identity, backlog, voteGuard(), marks, terms);
+  }
+
+  private CompletableFuture<BitSet> checkLeader(String peer, List<LeaderCheck.Question> questions) {
+    if (LeaderCheck.areOfClients(questions)) {
+      pulse().worked();
+    }
+    return leaderCheckCalls.ask(peer, questions);
+  }
+
+  private VoteGuard voteGuard() {
+    var groups =
+        new VoteGuard.Groups(
+            this::refusesAll,
+            this::votesForbidden,
+            group -> ask(group, StallDetector::isDiskStalled),
+            this::term,
+            this::ledTerm,
+            this::isTakingOffice,
+            this::leaderMonitor,
+            this::yieldIfInvited,
+            group -> stallWatch(group).ifPresent(StallDetector::invited),
+            pulse()::heard);
+    return new VoteGuard(peerId, groups, votes, blocking, nanoTime);
   }
 
   /** The parameters to build the Raft server with. */
   public Parameters parameters() {
     Parameters parameters = new Parameters();
     parameters.put(PARAMETER, this, RaftTransport.class);
-    VoteGuard guard =
-        new VoteGuard(
-            peerId,
-            settings.electionTimeoutMin(),
-            new VoteGuard.Groups(
-                this::refusesAll,
-                this::votesForbidden,
-                group -> ask(group, StallDetector::isDiskStalled),
-                this::term,
-                this::ledTerm,
-                this::isTakingOffice,
-                this::leaderMonitor,
-                this::yieldIfInvited,
-                group -> stallWatch(group).ifPresent(StallDetector::invited),
-                pulse()::heard),
-            votes,
-            streams,
-            nanoTime);
-    QuickAppends quick =
-        new QuickAppends(
-            this::division, group -> backlog.hasCapacity(group) && terms.isIdle(group), streams);
-    GrpcConfigKeys.Server.setServicesCustomizer(
-        parameters,
-        (builder, types) ->
-            ConnectionLimit.forThisProcess(RaftTls.inbound(tls))
-                .guard(builder)
-                .addService(takeoverChecks.service())
-                .addService(new LeaderCheckService(peerId, this::affirms).definition())
-                .addService(new PulseService(peerId, pulse()::answer).definition())
-                .addStreamTracerFactory(MeteringTracer.factory(meter))
-                .intercept(new NewMemberGuard(this::division))
-                .intercept(new AckGuard(this::durableIndex))
-                .intercept(lagReports)
-                .intercept(terms)
-                .intercept(marks)
-                .intercept(guard)
-                .intercept(backlog)
-                .intercept(quick)
-                .intercept(incarnation)
-                .callExecutor(quick));
     return parameters;
+  }
+
+  /** Opens the Raft port. Ratis calls it once its groups have started. */
+  void listen() throws IOException {
+    var _ = network.listen(new InetSocketAddress(address.host(), address.port()), this::newSession);
+  }
+
+  private Session newSession() {
+    return new PeerSession(this, guarded);
+  }
+
+  /** Ratis calls it once its groups have closed. May be repeated. */
+  public void close() {
+    network.close();
+    previousRelease.close();
+  }
+
+  /** Tells where peers are, whatever the logs say. */
+  public void introduce(List<PeerSpec> peers) {
+    peers.forEach(peer -> network.peer(peer.peerId()).isAt(peer.raftAddress()));
   }
 
   /**
@@ -183,7 +216,7 @@ public final class RaftTransport {
     long term = election.getCandidateTerm() - 1;
     RaftPeerId target = RaftPeerId.valueOf(election.getServerRequest().getRequestorId());
     gate(group).endLease(term);
-    streams.execute(() -> LeaseNotice.send(division, term, target));
+    blocking.execute(() -> LeaseNotice.send(calls, division, term, target));
     return true;
   }
 
@@ -259,10 +292,9 @@ public final class RaftTransport {
   /** The server is about to close: from now on it suspects nobody. */
   public void beginClose() {
     leaders.close();
-    rollCallStreams.close();
   }
 
-  private boolean affirms(LeaderCheck.Question question) {
+  boolean affirms(LeaderCheck.Question question) {
     RaftGroupId group = RaftGroupId.valueOf(question.group());
     // First, because the look-up waits for a group that starts.
     RaftServer.Division member = refusesAll(group) ? null : division(group);
@@ -278,9 +310,6 @@ public final class RaftTransport {
   /** Tells which server the parameters were used for. Call it before the server starts. */
   public void attach(RaftServer raftServer) {
     server = raftServer;
-    PeerConnections.of(raftServer).install(entryStreams, incarnation);
-    sideChannels().intercept(marks);
-    sideChannels().install();
   }
 
   /** The gate of a group; created when it is asked for the first time. */
@@ -313,10 +342,45 @@ public final class RaftTransport {
                   ? "this replica's last election has failed"
                   : terms.obstacleToCampaign(division));
       deadElections.follow(division);
+      shortenSyncs(group, division);
       leaders.add(division, new DivisionLog(division, transfer(group), this, events));
     }
     backlog.started(group);
     admitted.add(group);
+  }
+
+  private void shortenSyncs(RaftGroupId group, RaftServer.Division division) {
+    LogWorkerHooks hooks = new LogWorkerHooks(division);
+    LoopApplier applier =
+        division.getStateMachine() instanceof LoopApplier own ? own : (_, _) -> false;
+    var loop =
+        new LoopCommits(
+            division, applier, loopOf(group), transfer(group).appenders(), hooks.ratisCommits());
+    commits.put(group, loop);
+    hooks.install(division, loop::synced, () -> terms.isIdle(group));
+  }
+
+  /** A follower has synced more of a group's log. False if Ratis must be told. */
+  boolean commitOnLoop(RaftGroupId group) {
+    LoopCommits loop = commits.get(group);
+    return loop != null && loop.commit();
+  }
+
+  /** Gives Ratis an entry of a group's leader, which must be appended in no other way. */
+  public void appending(RaftGroupId group, Runnable append) {
+    LoopCommits loop = commits.get(group);
+    if (loop == null) {
+      append.run();
+    } else {
+      loop.appending(append);
+    }
+  }
+
+  /** Asks Ratis for the transfer of a group's leadership, which must begin in no other way. */
+  public <T> CompletableFuture<T> transferring(
+      RaftGroupId group, Supplier<CompletableFuture<T>> transfer) {
+    LoopCommits loop = commits.get(group);
+    return loop == null ? transfer.get() : loop.during(transfer);
   }
 
   TermGuard terms() {
@@ -349,12 +413,12 @@ public final class RaftTransport {
   /** Whether a follower gets, within a few seconds, all that its leader has committed by now. */
   public CompletableFuture<Boolean> catchesUp(RaftGroupId group, RaftPeerId follower) {
     TransferFinish transfer = transfer(group);
-    return CompletableFuture.supplyAsync(() -> transfer.awaitCaughtUp(follower), streams);
+    return CompletableFuture.supplyAsync(() -> transfer.awaitCaughtUp(follower), blocking);
   }
 
   /** Starts each task at once. */
   public Executor blocking() {
-    return streams;
+    return blocking;
   }
 
   public PromotionGate promotionGate(RaftGroupId group) {
@@ -378,7 +442,8 @@ public final class RaftTransport {
     return found != null && found.getInfo().isLeader() ? term : -1;
   }
 
-  private OptionalLong durableIndex(RaftGroupId group) {
+  /** The last entry that may be acknowledged; empty while the group stops. */
+  OptionalLong durableIndex(RaftGroupId group) {
     RaftServer.Division found = division(group);
     if (found == null || found.getInfo().getLifeCycleState().isClosingOrClosed()) {
       return OptionalLong.empty();
@@ -424,6 +489,7 @@ public final class RaftTransport {
     transfers.remove(group);
     probations.remove(group);
     lags.remove(group);
+    commits.remove(group);
     forbidden.remove(group);
     admitted.remove(group);
     votes.forget(group.getUuid());
@@ -435,44 +501,65 @@ public final class RaftTransport {
   }
 
   /**
-   * Lets all gates give up calls that have waited too long, and replaces lost appenders and stuck
-   * connections. Call it every 100 ms or so, from one thread.
+   * Lets all gates give up calls that have waited too long, and looks after the connections. Call
+   * it every 100 ms or so, from one thread.
    */
   public void tick() {
     gates.values().forEach(ReadGate::tick);
-    appenders.forEach(RenewedAppender::renew);
-    entryStreams.tick();
-    rollCallStreams.tick();
+    stuck.tick();
+    leaderCheckCalls.tick();
+    long now = nanoTime.getAsLong();
+    if (now - connectedAheadAt >= CONNECT_AHEAD_NANOS) {
+      connectedAheadAt = now;
+      leaders.connectAhead();
+    }
   }
 
-  /** Blocks. */
-  void reconnect(RaftPeerId peer) {
-    connections().reconnect(peer);
+  String peerId() {
+    return peerId;
   }
 
-  PeerConnections connections() {
-    return PeerConnections.of(Objects.requireNonNull(server));
+  HostPort address() {
+    return address;
   }
 
-  SideChannels sideChannels() {
-    return new SideChannels(Objects.requireNonNull(server));
+  RaftServer server() {
+    return Objects.requireNonNull(server);
+  }
+
+  Network network() {
+    return network;
+  }
+
+  PeerCalls calls() {
+    return calls;
+  }
+
+  /** The loop on which a group's leader sends entries, and reads the replies. */
+  EventLoop loopOf(RaftGroupId group) {
+    return network.loopOf(group.getUuid().getLeastSignificantBits());
+  }
+
+  /** Keeps the call ids of all appenders apart, so that none counts another's reply. */
+  long firstCallId() {
+    return appendersMade.getAndIncrement() << 40 & Long.MAX_VALUE;
   }
 
   TakeoverChecks takeoverChecks() {
     return takeoverChecks;
   }
 
-  EntryStreams entryStreams() {
-    return entryStreams;
+  /** Those that Ratis has made and not stopped. */
+  Stream<Appender> appenders() {
+    return transfers.values().stream().flatMap(transfer -> transfer.appenders().stream());
   }
 
-  /** Those that Ratis has started and not stopped. */
-  Set<RenewedAppender> appenders() {
-    return appenders;
-  }
-
-  NodeTls tls() {
-    return tls;
+  /** Of all groups, because they share the link. */
+  long unansweredBytes(RaftPeerId peer) {
+    return appenders()
+        .filter(appender -> appender.getFollowerId().equals(peer))
+        .mapToLong(appender -> appender.entries().unansweredBytes())
+        .sum();
   }
 
   /** Bytes moved by replication. */

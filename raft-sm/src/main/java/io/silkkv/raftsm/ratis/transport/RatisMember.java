@@ -12,16 +12,15 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.stub.AbstractStub;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.PureJavaCrc32C;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.TimeoutExecutor;
-import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +34,8 @@ public enum RatisMember {
   IS_ELECTION_DUE("server.impl.FollowerState", "roleChangeChecking", Use.CALL, TimeDuration.class),
   BECOME_CANDIDATE("server.impl.RaftServerImpl", "changeToCandidate", Use.CALL, boolean.class),
   SERVER_STATE("server.impl.RaftServerImpl", "state", Use.READ, Object.class),
+  WAKE_UPDATER("server.impl.ServerState", "notifyStateMachineUpdater", Use.CALL, void.class),
+  REPLY_POOL("server.impl.RaftServerImpl", "serverExecutor", Use.WRITE, ExecutorService.class),
   SET_MEMBERS("server.impl.ServerState", "setRaftConf", Use.CALL, RaftConfiguration.class),
   TRANSFERS("server.impl.RaftServerImpl", "transferLeadership", Use.READ, Object.class),
   TRANSFER_TIMER("server.impl.TransferLeadership", "scheduler", Use.WRITE, TimeoutExecutor.class),
@@ -48,15 +49,10 @@ public enum RatisMember {
   CACHED_ENTRIES(RatisMember.SEGMENT, "entryCache", Use.READ, Map.class),
   CACHED_BYTES(RatisMember.SEGMENT, "totalCacheSize", Use.READ, AtomicLong.class),
   LOG_WORKER(RatisMember.LOG, "fileLogWorker", Use.READ, Object.class),
+  COMMIT_EVENT(RatisMember.LOG + "Worker", "submitUpdateCommitEvent", Use.WRITE, Runnable.class),
   SEGMENT_OUTPUT(RatisMember.LOG + "Worker", "out", Use.READ, Object.class),
-  CHECKSUM(RatisMember.LOG + "OutputStream", "checksum", Use.WRITE, PureJavaCrc32C.class),
-  REQUEST_TIMER("grpc.server.GrpcLogAppender", "scheduler", Use.WRITE, TimeoutExecutor.class),
-  CONNECTOR("util.PeerProxyMap", "createProxy", Use.WRITE, CheckedFunction.class),
-  ASYNC_STUB(RatisMember.CLIENT, "asyncStub", Use.WRITE, AbstractStub.class),
-  HEARTBEAT_STUB(RatisMember.CLIENT, "hbAsyncStub", Use.WRITE, AbstractStub.class),
-  BLOCKING_STUB(RatisMember.CLIENT, "blockingStub", Use.WRITE, AbstractStub.class);
+  CHECKSUM(RatisMember.LOG + "OutputStream", "checksum", Use.WRITE, PureJavaCrc32C.class);
 
-  private static final String CLIENT = "grpc.server.GrpcServerProtocolClient";
   private static final String LOG = "server.raftlog.segmented.SegmentedRaftLog";
   private static final String CACHE = "server.raftlog.segmented.SegmentedRaftLogCache";
   private static final String SEGMENT = "server.raftlog.segmented.LogSegment";
@@ -83,7 +79,7 @@ public enum RatisMember {
   private final String memberName;
   private final Use use;
 
-  /** Of the field, or of the method's only parameter. */
+  /** Of the field, or of the method's only parameter; {@code void} if it has none. */
   private final Class<?> type;
 
   RatisMember(String className, String memberName, Use use, Class<?> type) {
@@ -131,7 +127,10 @@ public enum RatisMember {
   private AccessibleObject resolve(ClassLoader ratis) throws ReflectiveOperationException {
     Class<?> owner = Class.forName(className, false, ratis);
     if (use == Use.CALL) {
-      Method method = owner.getDeclaredMethod(memberName, type);
+      Method method =
+          type == void.class
+              ? owner.getDeclaredMethod(memberName)
+              : owner.getDeclaredMethod(memberName, type);
       method.setAccessible(true);
       return method;
     }
@@ -165,6 +164,14 @@ public enum RatisMember {
 
   @Nullable Object call(Object owner, Object argument) throws ReflectiveOperationException {
     return ((Method) resolved()).invoke(owner, argument);
+  }
+
+  void run(Object owner) {
+    try {
+      ((Method) resolved()).invoke(owner);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("cannot call " + this, e);
+    }
   }
 
   private AccessibleObject resolved() {

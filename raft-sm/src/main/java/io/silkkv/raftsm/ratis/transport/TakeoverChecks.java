@@ -2,7 +2,9 @@ package io.silkkv.raftsm.ratis.transport;
 
 import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.StallDetector;
-import io.silkkv.raftsm.ratis.transport.TakeoverCheckCalls.Question;
+import io.silkkv.raftsm.ratis.net.Connection;
+import io.silkkv.raftsm.ratis.net.Method;
+import io.silkkv.raftsm.ratis.net.Refusal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -19,12 +21,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
-import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,8 +55,8 @@ final class TakeoverChecks {
 
   /** The leader's side. Blocks. */
   Optional<Duration> ask(RaftGroupId group, RaftPeerId follower, long bytes, Duration limit) {
-    Question question = new Question(group, bytes, limit.toMillis(), follower);
-    return call(TakeoverCheckCalls.CHECK, question, limit.plus(QUESTION_LIMIT))
+    TakeoverQuestion question = new TakeoverQuestion(group, bytes, limit.toMillis(), follower);
+    return call(Method.TAKEOVER_CHECK, question, limit.plus(QUESTION_LIMIT))
         .map(answer -> Duration.ofMillis(ByteBuffer.wrap(answer).getLong()));
   }
 
@@ -70,58 +66,39 @@ final class TakeoverChecks {
    */
   Optional<Duration> deliver(
       RaftGroupId group, RaftPeerId voter, TermIndex logEnd, long bytes, Duration limit) {
-    Question question = new Question(group, logEnd.getTerm(), logEnd.getIndex(), voter);
-    return call(TakeoverCheckCalls.SUPPORT, question, QUESTION_LIMIT)
+    TakeoverQuestion question =
+        new TakeoverQuestion(group, logEnd.getTerm(), logEnd.getIndex(), voter);
+    return call(Method.SUPPORT, question, QUESTION_LIMIT)
         .flatMap(yes -> probes.measure(voter, bytes, limit))
-        .filter(took -> call(TakeoverCheckCalls.SUPPORT, question, QUESTION_LIMIT).isPresent());
+        .filter(took -> call(Method.SUPPORT, question, QUESTION_LIMIT).isPresent());
   }
 
-  private Optional<byte[]> call(
-      MethodDescriptor<byte[], byte[]> method, Question question, Duration limit) {
+  private Optional<byte[]> call(Method method, TakeoverQuestion question, Duration limit) {
     try {
-      var channel = transport.sideChannels().heartbeats(question.peer());
-      return Optional.of(TakeoverCheckCalls.call(channel, method, question.bytes(), limit));
-    } catch (IOException | StatusRuntimeException no) {
-      LOG.debug("{} of {}: {}", method.getBareMethodName(), question, no.getMessage());
+      Connection control = transport.network().peer(question.peer().toString()).control();
+      return Optional.of(control.call(method, question.encode(), limit));
+    } catch (IOException no) {
+      LOG.debug("{} of {}: {}", method, question, no.getMessage());
       return Optional.empty();
     }
   }
 
-  ServerServiceDefinition service() {
-    return ServerServiceDefinition.builder(TakeoverCheckCalls.SERVICE)
-        .addMethod(TakeoverCheckCalls.CHECK, handler(request -> take(Question.of(request))))
-        .addMethod(TakeoverCheckCalls.SUPPORT, handler(request -> support(Question.of(request))))
-        .addMethod(TakeoverCheckCalls.CARRY, handler(request -> YES))
-        .build();
-  }
-
-  private ServerCallHandler<byte[], byte[]> handler(Function<byte[], byte[]> answer) {
-    return ServerCalls.asyncUnaryCall((request, out) ->
-        transport
-            .blocking()
-            .execute(() -> {
-              try {
-                out.onNext(answer.apply(request));
-                out.onCompleted();
-              } catch (RuntimeException no) {
-                out.onError(no);
-              }
-            }));
-  }
-
-  private byte[] take(Question takeoverCheck) {
+  /** The follower's side. Blocks. */
+  byte[] take(TakeoverQuestion takeoverCheck) throws Refusal {
     RaftServer.Division division = unhindered(takeoverCheck);
     if (!transport.maySucceed(takeoverCheck.group())) {
-      throw no("this replica has abdicated lately");
+      throw new Refusal("this replica has abdicated lately");
     }
     Duration took =
-        reachMajority(division, takeoverCheck).orElseThrow(() -> no("it reaches no majority"));
+        reachMajority(division, takeoverCheck)
+            .orElseThrow(() -> new Refusal("it reaches no majority"));
     var _ = unhindered(takeoverCheck);
     return ByteBuffer.allocate(Long.BYTES).putLong(took.toMillis()).array();
   }
 
   /** Does not wait for the voters that a majority can do without. */
-  private Optional<Duration> reachMajority(RaftServer.Division division, Question takeoverCheck) {
+  private Optional<Duration> reachMajority(
+      RaftServer.Division division, TakeoverQuestion takeoverCheck) {
     Leadership view = new DivisionView(() -> division);
     Set<String> others = new HashSet<>(view.peers());
     others.addAll(view.previousPeers());
@@ -155,22 +132,23 @@ final class TakeoverChecks {
     return result.join();
   }
 
-  private byte[] support(Question candidate) {
+  /** A voter's side. May block. */
+  byte[] support(TakeoverQuestion candidate) throws Refusal {
     TermIndex own = logEnd(unhindered(candidate));
     if (own.compareTo(TermIndex.valueOf(candidate.first(), candidate.second())) > 0) {
-      throw no("this replica has a longer log");
+      throw new Refusal("this replica has a longer log");
     }
     return YES;
   }
 
   /** The group, if its replica here would take an entry at once and may vote. */
-  private RaftServer.Division unhindered(Question question) {
+  private RaftServer.Division unhindered(TakeoverQuestion question) throws Refusal {
     RaftServer.Division division = transport.division(question.group());
     if (division == null || !question.peer().toString().equals(self)) {
-      throw no("this is peer " + self + ", which has no such replica");
+      throw new Refusal("this is peer " + self + ", which has no such replica");
     }
     if (!transport.takesEntries(division) || transport.votesForbidden(question.group())) {
-      throw no("this replica holds up entries itself");
+      throw new Refusal("this replica holds up entries itself");
     }
     return division;
   }
@@ -179,9 +157,5 @@ final class TakeoverChecks {
     return Objects.requireNonNullElseGet(
         division.getRaftLog().getLastEntryTermIndex(),
         division.getStateMachine()::getLastAppliedTermIndex);
-  }
-
-  private static StatusRuntimeException no(String reason) {
-    return Status.FAILED_PRECONDITION.withDescription(reason).asRuntimeException();
   }
 }

@@ -15,15 +15,15 @@ import java.util.concurrent.locks.ReentrantLock;
  *       leaves, however long its thread stalls.
  *   <li>At most one of them may change the log or the members.
  *   <li>At most {@link #MAX_THREADS} threads are inside or wait. On a stalled disk requests block
- *       even after their stream has ended, and the leader keeps opening new streams.
+ *       even after their connection has ended, and the leader opens new ones.
  * </ol>
  *
  * <p>Thread-safe. The lock is a leaf.
  */
 final class TermGate {
   /**
-   * A leader has two streams, those of its predecessor may not have ended yet, and two candidates
-   * may ask for votes.
+   * A leader sends entries and heartbeats, those of its predecessor may not have ended yet, and two
+   * candidates may ask for votes.
    */
   static final int MAX_THREADS = 8;
 

@@ -16,7 +16,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.util.TimeoutExecutor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +56,7 @@ final class TransferFinish {
   private final TransferTimer timer = new TransferTimer(TimeoutExecutor.getInstance());
 
   /** The running appenders, by follower. */
-  private final Map<RaftPeerId, SilkLogAppender> appenders = new ConcurrentHashMap<>();
+  private final Map<RaftPeerId, Appender> appenders = new ConcurrentHashMap<>();
 
   /** Who was last told to campaign. */
   private volatile @Nullable Candidate invited;
@@ -68,16 +67,16 @@ final class TransferFinish {
   }
 
   /** Called under Ratis' lock, and so before any transfer to this follower. */
-  void started(SilkLogAppender appender) {
+  void started(Appender appender) {
     timer.install(appender.getServer());
     appenders.put(appender.getFollowerId(), appender);
   }
 
-  Collection<SilkLogAppender> appenders() {
+  Collection<Appender> appenders() {
     return appenders.values();
   }
 
-  void stopped(SilkLogAppender appender) {
+  void stopped(Appender appender) {
     appenders.remove(appender.getFollowerId(), appender);
   }
 
@@ -88,7 +87,7 @@ final class TransferFinish {
    * @return false if the follower is still behind at the time limit
    */
   boolean awaitCaughtUp(RaftPeerId target) {
-    SilkLogAppender appender = appenders.get(target);
+    Appender appender = appenders.get(target);
     if (appender == null) {
       // Ratis has the answer for a stranger, and for a node that does not lead.
       return true;
@@ -107,10 +106,9 @@ final class TransferFinish {
    * That throws nothing: after a prompt exception Ratis would refuse writes for the rest of the
    * term.
    */
-  StartLeaderElectionReplyProto order(
-      StartLeaderElectionRequestProto request, RaftServerProtocol peers) {
+  StartLeaderElectionReplyProto order(StartLeaderElectionRequestProto request, PeerCalls peers) {
     RaftPeerId target = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
-    SilkLogAppender appender = appenders.get(target);
+    Appender appender = appenders.get(target);
     if (appender == null) {
       return StartLeaderElectionReplyProto.getDefaultInstance();
     }
@@ -138,7 +136,7 @@ final class TransferFinish {
     }
   }
 
-  private void drain(SilkLogAppender appender, long lastIndex) {
+  private void drain(Appender appender, long lastIndex) {
     long deadline = nanoTime.getAsLong() + DRAIN_NANOS;
     await(() -> appender.appliedIndex() >= lastIndex, deadline);
     appender.tellCommitted();

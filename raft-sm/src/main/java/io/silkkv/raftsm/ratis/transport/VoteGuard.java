@@ -2,8 +2,8 @@ package io.silkkv.raftsm.ratis.transport;
 
 import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.ratis.log.VoteStore;
+import io.silkkv.raftsm.ratis.net.Refusal;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -17,19 +17,10 @@ import java.util.function.ToLongFunction;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
-import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,15 +39,11 @@ import org.slf4j.LoggerFactory;
  * peer id at the same address, and the library does not check whom a request is for: the new
  * replica would vote and acknowledge in the name of the old one, of whose promises it knows
  * nothing.
- *
- * <p>Also refuses the library's client and administration calls, which share the port: everything
- * of that kind is called inside the process.
  */
-final class VoteGuard implements ServerInterceptor {
+final class VoteGuard {
   private static final Logger LOG = LoggerFactory.getLogger(VoteGuard.class);
 
   private final String self;
-  private final Duration promise;
   private final Groups groups;
   private final VoteStore votes;
   private final Executor syncs;
@@ -64,22 +51,14 @@ final class VoteGuard implements ServerInterceptor {
 
   /**
    * @param self this node's peer id
-   * @param promise the shortest election timeout
    * @param votes where a vote is recorded before its candidate hears of it
    * @param syncs makes that record durable while Ratis writes its own
    */
-  VoteGuard(
-      String self,
-      Duration promise,
-      Groups groups,
-      VoteStore votes,
-      Executor syncs,
-      LongSupplier nanoTime) {
+  VoteGuard(String self, Groups groups, VoteStore votes, Executor syncs, LongSupplier nanoTime) {
     this.self = self;
     this.groups = groups;
     this.votes = votes;
     this.syncs = syncs;
-    this.promise = promise;
     this.nanoTime = nanoTime;
   }
 
@@ -124,154 +103,102 @@ final class VoteGuard implements ServerInterceptor {
   }
 
   /**
-   * A request that says: this leader wants no lease. The flag says no, so that a leader of a
+   * Lets an append say whether its leader wants a lease. The flag says no, so that a leader of a
    * release without it gets the promises on which it counts.
    */
-  static AppendEntriesRequestProto withoutPromise(AppendEntriesRequestProto request) {
-    return request.toBuilder()
-        .setServerRequest(request.getServerRequest().toBuilder().setToLeader(true))
-        .build();
+  static RaftRpcRequestProto.Builder askingFor(
+      boolean promise, RaftRpcRequestProto.Builder append) {
+    return append.setToLeader(!promise);
   }
 
-  @Override
-  public <Q, R> ServerCall.Listener<Q> interceptCall(
-      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    String service = call.getMethodDescriptor().getServiceName();
-    if (TakeoverCheckCalls.SERVICE.equals(service)
-        || LeaderCheckService.SERVICE.equals(service)
-        || PulseService.SERVICE.equals(service)) {
-      return next.startCall(call, headers);
+  /**
+   * The group of a request that is meant for this peer, and for a group that has started here.
+   *
+   * @param leading whether it is an append
+   */
+  RaftGroupId admitted(RaftRpcRequestProto request, boolean leading) throws Refusal {
+    String addressee = request.getReplyId().toStringUtf8();
+    if (!addressee.equals(self)) {
+      throw Refusal.wrongPeer(self, addressee);
     }
-    if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
-      call.close(
-          Status.PERMISSION_DENIED.withDescription("this port is for Raft peers only"),
-          new Metadata());
-      return new ServerCall.Listener<>() {};
+    groups.heard().accept(sender(request), leading);
+    RaftGroupId group = group(request);
+    if (groups.absent().test(group)) {
+      throw new Refusal("this node has not started the group");
     }
-    Answers<Q, R> answers = new Answers<>(call);
-    return new Guarded<>(next.startCall(answers, headers), answers);
+    return group;
   }
 
-  /** Lets the answers of one call pass; a vote only when it is recorded. */
-  private final class Answers<Q, R> extends SimpleForwardingServerCall<Q, R> {
-    /** What is asked for; written before the service sees it. */
-    private volatile @Nullable RequestVoteRequestProto election;
+  /** Notes who leads: before the library answers, so never later than the leader counts on it. */
+  void hearAppend(RaftGroupId group, AppendEntriesRequestProto append) throws Refusal {
+    RaftRpcRequestProto request = append.getServerRequest();
+    long term = append.getLeaderTerm();
+    // A request of a past term is rejected, and so counts for no lease.
+    boolean asksForPromise = !request.getToLeader() && term >= groups.term().applyAsLong(group);
+    groups.leaderMonitor().apply(group).heard(sender(request), term, asksForPromise);
+    refuseIfStalled(group);
+  }
 
-    /** The promise before the election was checked. */
-    private volatile LeaderMonitor.@Nullable Heard heardBefore;
+  void hearOffer(RaftGroupId group, InstallSnapshotRequestProto notice) throws Refusal {
+    String leader = sender(notice.getServerRequest());
+    groups.leaderMonitor().apply(group).heard(leader, notice.getLeaderTerm(), false);
+    refuseIfStalled(group);
+  }
 
-    /** Answers come one after the other. */
-    private volatile boolean withheld;
+  /** A leader tells this node to campaign. */
+  void hearOrder(RaftGroupId group) throws Refusal {
+    refuseIfStalled(group);
+    groups.ordered().accept(group);
+  }
 
-    Answers(ServerCall<Q, R> call) {
-      super(call);
+  private void refuseIfStalled(RaftGroupId group) throws Refusal {
+    if (groups.stalled().test(group)) {
+      throw new Refusal("the disk of this node is stalled");
     }
+  }
 
-    @Override
-    public void sendHeaders(Metadata headers) {
-      LeaseLength.announce(promise, headers);
-      super.sendHeaders(headers);
+  /**
+   * Lets Ratis decide a vote that may be given, and records it before the candidate hears of it.
+   */
+  RequestVoteReplyProto vote(
+      RaftGroupId group,
+      RequestVoteRequestProto request,
+      CheckedSupplier<RequestVoteReplyProto, IOException> ratis)
+      throws IOException {
+    LeaderMonitor leaderMonitor = groups.leaderMonitor().apply(group);
+    LeaderMonitor.Heard heardBefore = leaderMonitor.promise();
+    refuseIfStalled(group);
+    check(request);
+    if (LeaseNotice.is(request)) {
+      leaderMonitor.leaseEnded(request.getCandidateTerm()).complete(true);
+      return LeaseNotice.UNDERSTOOD;
     }
-
-    @Override
-    public void sendMessage(R message) {
-      RequestVoteRequestProto asked = election;
-      if (asked != null
-          && message instanceof RequestVoteReplyProto reply
-          && reply.getServerReply().getSuccess()) {
-        LeaderMonitor leaderMonitor = groups.leaderMonitor().apply(group(asked.getServerRequest()));
-        try {
-          // The leader may have renewed its lease between the check and Ratis' change of term.
-          String refusal =
-              Objects.equals(leaderMonitor.promise(), heardBefore) ? null : refusal(asked);
-          if (refusal != null) {
-            throw new IOException(refusal);
-          }
-          votes.cast(asked);
-        } catch (IOException failure) {
-          LOG.warn("a vote of {} is withheld", self, failure);
-          withheld = true;
-          super.close(
-              Status.UNAVAILABLE.withDescription(
-                  "this voter withholds its vote: " + failure.getMessage()),
-              new Metadata());
-          return;
+    if (!request.getPreVote()) {
+      leaderMonitor.askedBy(sender(request.getServerRequest()), request.getCandidateTerm());
+    }
+    if (groups.invited().test(group, request)) {
+      syncs.execute(() -> recordAhead(request));
+    }
+    RequestVoteReplyProto reply = ratis.get();
+    try {
+      if (reply.getServerReply().getSuccess()) {
+        // The leader may have renewed its lease between the check and Ratis' change of term.
+        if (!Objects.equals(leaderMonitor.promise(), heardBefore)) {
+          check(request);
         }
+        votes.cast(request);
       }
-      super.sendMessage(message);
-    }
-
-    @Override
-    public void close(Status status, Metadata trailers) {
-      if (!withheld) {
-        super.close(status, trailers);
-      }
+      return reply;
+    } catch (IOException failure) {
+      LOG.warn("a vote of {} is withheld", self, failure);
+      throw new Refusal("this voter withholds its vote: " + failure.getMessage());
     }
   }
 
-  /** Lets the messages of one call pass until one is refused; that one ends the call. */
-  private final class Guarded<Q, R> extends SimpleForwardingServerCallListener<Q> {
-    private final Answers<Q, R> answers;
-    private boolean closed;
-
-    Guarded(ServerCall.Listener<Q> next, Answers<Q, R> answers) {
-      super(next);
-      this.answers = answers;
-    }
-
-    @Override
-    public void onMessage(Q message) {
-      if (closed) {
-        return;
-      }
-      if (message instanceof RequestVoteRequestProto vote
-          && !groups.absent().test(group(vote.getServerRequest()))) {
-        answers.heardBefore =
-            groups.leaderMonitor().apply(group(vote.getServerRequest())).promise();
-      }
-      String reason = reason(message);
-      if (reason != null) {
-        close(Status.UNAVAILABLE.withDescription(reason));
-      } else if (message instanceof RequestVoteRequestProto notice && LeaseNotice.is(notice)) {
-        accept(notice);
-      } else {
-        if (message instanceof RequestVoteRequestProto vote) {
-          answers.election = vote;
-          if (!vote.getPreVote()) {
-            groups
-                .leaderMonitor()
-                .apply(group(vote.getServerRequest()))
-                .askedBy(sender(vote.getServerRequest()), vote.getCandidateTerm());
-          }
-          if (groups.invited().test(group(vote.getServerRequest()), vote)) {
-            syncs.execute(() -> recordAhead(vote));
-          }
-        } else if (message instanceof StartLeaderElectionRequestProto order) {
-          groups.ordered().accept(group(order.getServerRequest()));
-        }
-        super.onMessage(message);
-      }
-    }
-
-    private void accept(RequestVoteRequestProto notice) {
-      LeaderMonitor leaderMonitor = groups.leaderMonitor().apply(group(notice.getServerRequest()));
-      leaderMonitor.leaseEnded(notice.getCandidateTerm()).complete(true);
-      var reply = LeaseNotice.UNDERSTOOD.toByteString();
-      answers.sendHeaders(new Metadata());
-      answers.sendMessage(answers.getMethodDescriptor().parseResponse(reply.newInput()));
-      close(Status.OK);
-    }
-
-    private void close(Status status) {
-      closed = true;
-      answers.close(status, new Metadata());
-    }
-
-    @Override
-    public void onHalfClose() {
-      if (!closed) {
-        super.onHalfClose();
-      }
+  private void check(RequestVoteRequestProto request) throws Refusal {
+    String reason = refusal(request);
+    if (reason != null) {
+      throw new Refusal(reason);
     }
   }
 
@@ -287,56 +214,8 @@ final class VoteGuard implements ServerInterceptor {
     }
   }
 
-  /** Why a message is refused; null when it may pass. Notes who leads. */
-  private @Nullable String reason(Object message) {
-    RaftRpcRequestProto request = request(message);
-    if (request == null) {
-      return null;
-    }
-    String addressee = request.getReplyId().toStringUtf8();
-    if (!addressee.equals(self)) {
-      return WrongPeer.REFUSAL + self + ", not " + addressee;
-    }
-    groups.heard().accept(sender(request), message instanceof AppendEntriesRequestProto);
-    if (groups.absent().test(group(request))) {
-      return "this node has not started the group";
-    }
-    // Noted before the library answers, so never later than the leader counts on it.
-    if (message instanceof AppendEntriesRequestProto append) {
-      // A request of a past term is rejected, and so counts for no lease.
-      long term = append.getLeaderTerm();
-      note(
-          request,
-          term,
-          !request.getToLeader() && term >= groups.term().applyAsLong(group(request)));
-    } else if (message instanceof InstallSnapshotRequestProto install) {
-      note(request, install.getLeaderTerm(), false);
-    }
-    if (groups.stalled().test(group(request))) {
-      return "the disk of this node is stalled";
-    }
-    return message instanceof RequestVoteRequestProto vote ? refusal(vote) : null;
-  }
-
-  /** Who sends a message to whom; null for one that is not Ratis' own. */
-  static @Nullable RaftRpcRequestProto request(Object message) {
-    if (message instanceof AppendEntriesRequestProto append) {
-      return append.getServerRequest();
-    }
-    if (message instanceof InstallSnapshotRequestProto install) {
-      return install.getServerRequest();
-    }
-    if (message instanceof RequestVoteRequestProto vote) {
-      return vote.getServerRequest();
-    }
-    if (message instanceof StartLeaderElectionRequestProto start) {
-      return start.getServerRequest();
-    }
-    return message instanceof ReadIndexRequestProto read ? read.getServerRequest() : null;
-  }
-
   /** Why the vote must not be given now; null when it may be considered. */
-  @Nullable String refusal(RequestVoteRequestProto request) {
+  private @Nullable String refusal(RequestVoteRequestProto request) {
     RaftGroupId group = group(request.getServerRequest());
     LeaderMonitor leaderMonitor = groups.leaderMonitor().apply(group);
     if (leaderMonitor.hasJustStarted()) {
@@ -370,10 +249,6 @@ final class VoteGuard implements ServerInterceptor {
             + " ms ago";
     LOG.info("{}: no vote for term {}: {}", group, request.getCandidateTerm(), reason);
     return reason;
-  }
-
-  private void note(RaftRpcRequestProto request, long term, boolean asksForPromise) {
-    groups.leaderMonitor().apply(group(request)).heard(sender(request), term, asksForPromise);
   }
 
   private static String sender(RaftRpcRequestProto request) {

@@ -1,11 +1,9 @@
 /**
- * What SilkKV adds to the Raft library's gRPC transport: {@link
- * io.silkkv.raftsm.transport.ReplicationMeter bytes are counted}, a leader knows how recently a
- * majority acknowledged it ({@link io.silkkv.raftsm.consensus.ReadGate}), and voters keep the
- * promise that makes this knowledge a lease ({@link io.silkkv.raftsm.ratis.transport.VoteGuard}).
- * No vote leaves a node before it is recorded ({@link io.silkkv.raftsm.ratis.log.VoteStore}):
- * neither an answer to a candidate nor the node's own candidacy ({@link
- * io.silkkv.raftsm.ratis.transport.CandidateServices}).
+ * Ratis' transport, on the connections of {@link io.silkkv.raftsm.ratis.net}. A leader sends its
+ * log through an {@link io.silkkv.raftsm.ratis.transport.Appender}, and a candidate asks through
+ * {@link io.silkkv.raftsm.ratis.transport.PeerRpc}. Whatever a peer sends reaches Ratis through the
+ * {@link io.silkkv.raftsm.ratis.transport.GuardedServer}. This module's page "The transport" gives
+ * the overview.
  */
 @NullMarked
 package io.silkkv.raftsm.ratis.transport;

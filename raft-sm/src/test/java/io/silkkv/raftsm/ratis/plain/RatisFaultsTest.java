@@ -19,16 +19,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.server.RaftServerConfigKeys.Read;
@@ -86,7 +82,7 @@ class RatisFaultsTest {
     assertThat(n1.accepts("n3", 6, 0, null)).isTrue();
 
     RaftLog log = n1.division().getRaftLog();
-    assertThat(log.getLastCommittedIndex()).as(fixed("AckReportingLeaderState.proven")).isZero();
+    assertThat(log.getLastCommittedIndex()).as(fixed("the proven index in CommitNews")).isZero();
     assertThat(n1.accepts("n3", 6, 0, null, entry(6, 0))).isFalse();
     assertThat(log.getTermIndex(0).getTerm()).isEqualTo(5);
   }
@@ -311,29 +307,9 @@ class RatisFaultsTest {
     request.getServerRequestBuilder().setReplyId(ByteString.copyFromUtf8("n3"));
 
     assertThat(n1.server().appendEntriesAsync(request.build()))
-        .as(fixed("WrongPeer.REFUSAL in VoteGuard.reason"))
+        .as(fixed("the check of the addressee in VoteGuard.admitted"))
         .succeedsWithin(HANG)
         .returns(0L, AppendEntriesReplyProto::getMatchIndex);
-  }
-
-  @Test
-  void thePortOfThePeersServesTheAdminApi() throws IOException {
-    n1.start();
-    int port = n1.server().getServerRpc().getInetSocketAddress().getPort();
-    RaftPeer peer = RaftPeer.newBuilder().setId("n1").setAddress("127.0.0.1:" + port).build();
-    RaftGroupId group = n1.division().getGroup().getGroupId();
-
-    try (RaftClient client =
-        RaftClient.newBuilder()
-            .setProperties(n1.properties())
-            .setRaftGroup(RaftGroup.valueOf(group, peer))
-            .build()) {
-      await(fixed("the refusal of other services in VoteGuard.interceptCall"))
-          .atMost(HANG)
-          .ignoreExceptions()
-          .until(() ->
-              client.getGroupManagementApi(peer.getId()).list().getGroupIds().contains(group));
-    }
   }
 
   @Test
@@ -427,7 +403,7 @@ class RatisFaultsTest {
 
     CompletableFuture<RaftClientReply> write = n1.submit(RaftClientRequest.writeRequestType());
 
-    await(fixed("the applied index in SilkLogAppender.appliedOnly"))
+    await(fixed("the applied index in CommitNews"))
         .atMost(HANG)
         .until(() -> {
           long applied = n1.division().getInfo().getLastAppliedIndex();

@@ -153,8 +153,7 @@ class ReadGateTest {
   }
 
   private void reply(String peer, long id, AppendResult result) {
-    if (SilkLogAppender.acceptsLeader(
-        AppendEntriesReplyProto.newBuilder().setResult(result).build())) {
+    if (Appender.acceptsLeader(AppendEntriesReplyProto.newBuilder().setResult(result).build())) {
       gate.onAcknowledged(follower(peer), id);
     }
   }

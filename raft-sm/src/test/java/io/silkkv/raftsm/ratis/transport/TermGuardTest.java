@@ -2,17 +2,13 @@ package io.silkkv.raftsm.ratis.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
 /** A request that is sent from the handler of another finds that one blocked. */
@@ -29,12 +25,12 @@ class TermGuardTest {
         TermGate.MAX_THREADS,
         () -> {
           assertThat(guard.isIdle(STALLED)).isFalse();
-          sendOnNewStream(STALLED, () -> seen.add("one too many"));
-          sendOnNewStream(OTHER, () -> seen.add("other group"));
+          send(STALLED, () -> seen.add("one too many"));
+          send(OTHER, () -> seen.add("other group"));
         });
-    sendOnNewStream(STALLED, () -> seen.add("afterwards"));
+    send(STALLED, () -> seen.add("afterwards"));
 
-    assertThat(seen).containsExactly("UNAVAILABLE", "other group", "afterwards");
+    assertThat(seen).containsExactly("refused", "other group", "afterwards");
     assertThat(guard.isIdle(STALLED)).isTrue();
   }
 
@@ -43,55 +39,39 @@ class TermGuardTest {
     var append = AppendEntriesRequestProto.newBuilder();
     append.addEntriesBuilder();
 
-    sendOnNewStream(
+    send(
         STALLED,
         append,
         () -> {
-          sendOnNewStream(STALLED, () -> seen.add("heartbeat"));
-          sendOnNewStream(STALLED, append, () -> seen.add("second append"));
+          send(STALLED, () -> seen.add("heartbeat"));
+          send(STALLED, append, () -> seen.add("second append"));
         });
-    sendOnNewStream(STALLED, append, () -> seen.add("afterwards"));
+    send(STALLED, append, () -> seen.add("afterwards"));
 
-    assertThat(seen).containsExactly("heartbeat", "UNAVAILABLE", "afterwards");
+    assertThat(seen).containsExactly("heartbeat", "refused", "afterwards");
   }
 
   private void whileBlocked(int requests, Runnable action) {
-    sendOnNewStream(STALLED, requests == 1 ? action : () -> whileBlocked(requests - 1, action));
+    send(STALLED, requests == 1 ? action : () -> whileBlocked(requests - 1, action));
   }
 
-  private void sendOnNewStream(RaftGroupId group, Runnable handler) {
-    sendOnNewStream(group, AppendEntriesRequestProto.newBuilder(), handler);
+  private void send(RaftGroupId group, Runnable handler) {
+    send(group, AppendEntriesRequestProto.newBuilder(), handler);
   }
 
-  private void sendOnNewStream(
+  private void send(
       RaftGroupId group, AppendEntriesRequestProto.Builder request, Runnable handler) {
-    ServerCall<Object, Object> call =
-        new ForwardingServerCall<>() {
-          @Override
-          protected ServerCall<Object, Object> delegate() {
-            throw new UnsupportedOperationException();
-          }
-
-          @Override
-          public MethodDescriptor<Object, Object> getMethodDescriptor() {
-            throw new UnsupportedOperationException();
-          }
-
-          @Override
-          public void close(Status status, Metadata trailers) {
-            seen.add(status.getCode().name());
-          }
-        };
-    ServerCall.Listener<Object> service =
-        new ServerCall.Listener<>() {
-          @Override
-          public void onMessage(Object message) {
-            handler.run();
-          }
-        };
-    request.getServerRequestBuilder().getRaftGroupIdBuilder().setId(group.toByteString());
-    guard
-        .interceptCall(call, new Metadata(), (same, headers) -> service)
-        .onMessage(request.build());
+    try {
+      var _ =
+          guard.append(
+              group,
+              request.build(),
+              () -> {
+                handler.run();
+                return true;
+              });
+    } catch (IOException refusal) {
+      seen.add("refused");
+    }
   }
 }

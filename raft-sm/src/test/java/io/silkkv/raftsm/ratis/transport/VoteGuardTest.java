@@ -8,38 +8,26 @@ import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.raftsm.consensus.LeaderMonitor;
 import io.silkkv.raftsm.ratis.log.VoteStore;
+import io.silkkv.raftsm.ratis.net.Refusal;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.Server;
-import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The guard in a real gRPC server with a service that would vote for anybody. */
+/** The guard before a server that would vote for anybody. */
 class VoteGuardTest {
   private static final Duration PROMISE = Duration.ofSeconds(1);
 
@@ -49,28 +37,26 @@ class VoteGuardTest {
 
   private final FaultInjectingFileSystem disk = new FaultInjectingFileSystem(new MemFileSystem());
   private final List<String> fatals = new CopyOnWriteArrayList<>();
-  private volatile boolean grants = true;
+  private boolean grants = true;
   private String addressee = "n1";
   private long term = 9;
-  private volatile boolean forbidden;
-  private volatile boolean absent;
-  private volatile boolean invited;
+  private boolean forbidden;
+  private boolean absent;
+  private boolean invited;
   private boolean asksForPromise = true;
-  private volatile boolean abdicated;
-  private volatile boolean takingOffice;
-  private volatile long ownTerm = 5;
-  private volatile long ledTerm = -1;
-  private volatile Runnable whileVoting = () -> {};
+  private boolean abdicated;
+  private boolean takingOffice;
+  private long ownTerm = 5;
+  private long ledTerm = -1;
+  private Runnable whileVoting = () -> {};
   private final LeaderMonitor leaderMonitor = new LeaderMonitor(PROMISE, clock.get(), clock::get);
-  private Server server;
-  private ManagedChannel channel;
+  private VoteGuard guard;
 
   @BeforeEach
-  void start() throws Exception {
-    VoteGuard guard =
+  void start() {
+    guard =
         new VoteGuard(
             "n1",
-            PROMISE,
             new VoteGuard.Groups(
                 group -> absent,
                 group -> forbidden,
@@ -89,87 +75,20 @@ class VoteGuardTest {
                 (what, cause) -> fatals.add(what)),
             Runnable::run,
             clock::get);
-    server =
-        NettyServerBuilder.forPort(0)
-            .addService(
-                new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
-                  @Override
-                  public void requestVote(
-                      RequestVoteRequestProto request,
-                      StreamObserver<RequestVoteReplyProto> observer) {
-                    whileVoting.run();
-                    observer.onNext(
-                        RequestVoteReplyProto.newBuilder()
-                            .setTerm(request.getCandidateTerm())
-                            .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(grants))
-                            .build());
-                    observer.onCompleted();
-                  }
-
-                  @Override
-                  public StreamObserver<AppendEntriesRequestProto> appendEntries(
-                      StreamObserver<AppendEntriesReplyProto> replies) {
-                    return new StreamObserver<>() {
-                      @Override
-                      public void onNext(AppendEntriesRequestProto request) {
-                        replies.onNext(AppendEntriesReplyProto.getDefaultInstance());
-                      }
-
-                      @Override
-                      public void onError(Throwable t) {}
-
-                      @Override
-                      public void onCompleted() {
-                        replies.onCompleted();
-                      }
-                    };
-                  }
-                })
-            .addService(new AdminProtocolServiceGrpc.AdminProtocolServiceImplBase() {})
-            .intercept(guard)
-            .build()
-            .start();
-    channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext().build();
     clock.addAndGet(PROMISE.toNanos());
   }
 
-  @AfterEach
-  void stop() throws Exception {
-    channel.shutdownNow();
-    server.shutdownNow();
-    server.awaitTermination(5, TimeUnit.SECONDS);
-  }
-
-  /** The service answers each request, so it has been heard when this returns. */
-  private void append(String leader) throws Exception {
+  private void append(String leader) throws Refusal {
     append(leader, 5);
   }
 
-  private void append(String leader, long leaderTerm) throws Exception {
-    CountDownLatch answered = new CountDownLatch(1);
-    StreamObserver<AppendEntriesRequestProto> requests =
-        RaftServerProtocolServiceGrpc.newStub(channel)
-            .appendEntries(
-                new StreamObserver<AppendEntriesReplyProto>() {
-                  @Override
-                  public void onNext(AppendEntriesReplyProto reply) {
-                    answered.countDown();
-                  }
-
-                  @Override
-                  public void onError(Throwable t) {}
-
-                  @Override
-                  public void onCompleted() {}
-                });
+  private void append(String leader, long leaderTerm) throws Refusal {
     var append =
         AppendEntriesRequestProto.newBuilder()
             .setLeaderTerm(leaderTerm)
-            .setServerRequest(request(leader))
+            .setServerRequest(VoteGuard.askingFor(asksForPromise, request(leader)))
             .build();
-    requests.onNext(asksForPromise ? append : VoteGuard.withoutPromise(append));
-    assertThat(answered.await(3, TimeUnit.MINUTES)).isTrue();
-    requests.onCompleted();
+    guard.hearAppend(guard.admitted(append.getServerRequest(), true), append);
   }
 
   private RaftRpcRequestProto.Builder request(String from) {
@@ -181,12 +100,21 @@ class VoteGuardTest {
                 .setId(RaftGroupId.valueOf(new UUID(1, 2)).toByteString()));
   }
 
-  private RequestVoteReplyProto vote(String candidate, boolean preVote) {
+  private RequestVoteReplyProto vote(String candidate, boolean preVote) throws IOException {
     return ask(ballot(candidate, preVote));
   }
 
-  private RequestVoteReplyProto ask(RequestVoteRequestProto ballot) {
-    return RaftServerProtocolServiceGrpc.newBlockingStub(channel).requestVote(ballot);
+  private RequestVoteReplyProto ask(RequestVoteRequestProto ballot) throws IOException {
+    return guard.vote(
+        guard.admitted(ballot.getServerRequest(), false),
+        ballot,
+        () -> {
+          whileVoting.run();
+          return RequestVoteReplyProto.newBuilder()
+              .setTerm(ballot.getCandidateTerm())
+              .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(grants))
+              .build();
+        });
   }
 
   private RequestVoteRequestProto ballot(String candidate, boolean preVote) {
@@ -210,7 +138,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void aLeaseNoticeCountsForItsTermOnlyAndIsNoVote() {
+  void aLeaseNoticeCountsForItsTermOnlyAndIsNoVote() throws IOException {
     grants = false;
 
     var reply = ask(VoteGuard.withLeaseEnded(ballot("l", true)));
@@ -228,7 +156,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void aPreVoteCannotDeposeALeaderThatIsTakingOffice() {
+  void aPreVoteCannotDeposeALeaderThatIsTakingOffice() throws IOException {
     takingOffice = true;
     assertThatThrownBy(() -> vote("c", true)).hasMessageContaining("just been elected");
     assertThat(ask(VoteGuard.withLeaseEnded(ballot("l", true)))).isEqualTo(LeaseNotice.UNDERSTOOD);
@@ -266,7 +194,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void voterWithoutALeaderVotes() {
+  void voterWithoutALeaderVotes() throws IOException {
     assertThat(vote("c", false).getTerm()).isEqualTo(9);
   }
 
@@ -275,7 +203,7 @@ class VoteGuardTest {
     append("l");
     clock.addAndGet(PROMISE.toNanos() - 1);
     assertThatThrownBy(() -> vote("c", false))
-        .isInstanceOf(StatusRuntimeException.class)
+        .isInstanceOf(Refusal.class)
         .hasMessageContaining("heard from leader l 999 ms ago");
     assertThat(vote("l", false).getTerm()).isEqualTo(9);
     // The library looks after the pre-vote itself.
@@ -293,7 +221,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void aSecondCandidateOfATermHearsOfNoVote() {
+  void aSecondCandidateOfATermHearsOfNoVote() throws IOException {
     assertThat(vote("c", false).getTerm()).isEqualTo(9);
     assertThatThrownBy(() -> vote("d", false)).hasMessageContaining("9-d comes after the vote 9-c");
     assertThat(fatals).isEmpty();
@@ -321,7 +249,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void voterThatJustStartedVotesForNobody() {
+  void voterThatJustStartedVotesForNobody() throws IOException {
     clock.addAndGet(-1);
     assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("has just started");
     assertThatThrownBy(() -> vote("c", true)).hasMessageContaining("has just started");
@@ -330,7 +258,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void voterThatLostAPartOfItsLogVotesForNobody() {
+  void voterThatLostAPartOfItsLogVotesForNobody() throws IOException {
     forbidden = true;
     assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("lost a part of its log");
     assertThatThrownBy(() -> vote("c", true)).hasMessageContaining("lost a part of its log");
@@ -372,7 +300,7 @@ class VoteGuardTest {
   }
 
   @Test
-  void aGroupThatHasNotStartedHearsNobody() {
+  void aGroupThatHasNotStartedHearsNobody() throws IOException {
     absent = true;
     assertThatThrownBy(() -> vote("c", true)).hasMessageContaining("has not started the group");
     absent = false;
@@ -380,51 +308,17 @@ class VoteGuardTest {
   }
 
   @Test
-  void aRequestForThePeerThatLostThisDiskIsRefused() {
+  void aRequestForThePeerThatLostThisDiskIsRefused() throws IOException {
     addressee = "n1-before";
     assertThatThrownBy(() -> vote("c", false))
         .hasMessageContaining("this is peer n1, not n1-before");
     assertThatThrownBy(() -> vote("c", true))
         .hasMessageContaining("this is peer n1, not n1-before");
-    CountDownLatch refused = new CountDownLatch(1);
-    StreamObserver<AppendEntriesRequestProto> requests =
-        RaftServerProtocolServiceGrpc.newStub(channel)
-            .appendEntries(
-                new StreamObserver<AppendEntriesReplyProto>() {
-                  @Override
-                  public void onNext(AppendEntriesReplyProto reply) {}
+    assertThatThrownBy(() -> append("l")).hasMessageContaining("this is peer n1, not n1-before");
 
-                  @Override
-                  public void onError(Throwable failure) {
-                    refused.countDown();
-                  }
-
-                  @Override
-                  public void onCompleted() {}
-                });
-    requests.onNext(AppendEntriesRequestProto.newBuilder().setServerRequest(request("l")).build());
-    assertThat(awaited(refused)).isTrue();
     // It was not taken for a word of a leader either.
     addressee = "n1";
     assertThat(vote("c", false).getTerm()).isEqualTo(9);
-  }
-
-  private static boolean awaited(CountDownLatch latch) {
-    try {
-      return latch.await(3, TimeUnit.MINUTES);
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  @Test
-  void strangersCannotUseTheLibrarysAdministration() {
-    assertThatThrownBy(() ->
-            AdminProtocolServiceGrpc.newBlockingStub(channel)
-                .groupList(GroupListRequestProto.getDefaultInstance()))
-        .isInstanceOfSatisfying(
-            StatusRuntimeException.class,
-            e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED));
   }
 
   @Test

@@ -33,8 +33,7 @@ final class StageCosts {
     GATEWAY_SOCKETS("silkkv-resp-socket.*"),
     GATEWAY_LOOP("silkkv-resp-[0-9-]+"),
     CONNECTION_LOOP("silkkv-grpc.*"),
-    RAFT_APPENDER(".*LogAppender.*"),
-    RAFT_LOOP("grpc-.*worker-ELG.*"),
+    RAFT_LOOP(".*-raft-net.*"),
     LOG_WORKER(".*SegmentedRaftLogWorker"),
     APPLY(".*StateMachineUpdater");
 

@@ -25,11 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Places implements ClassFileTransformer {
   private static final List<String> PACKAGES =
-      List.of(
-          "org/apache/ratis/server/",
-          "org/apache/ratis/grpc/server/",
-          "io/silkkv/raftsm/ratis/",
-          "io/silkkv/raftsm/consensus/");
+      List.of("org/apache/ratis/server/", "io/silkkv/raftsm/ratis/", "io/silkkv/raftsm/consensus/");
 
   private static final ClassDesc AGENT = ClassDesc.of(StallAgent.class.getName());
   private static final MethodTypeDesc HOOK =

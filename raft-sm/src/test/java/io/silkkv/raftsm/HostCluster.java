@@ -36,7 +36,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.JavaUtils;
 import org.awaitility.Awaitility;
 
 /** Three Raft hosts in this process, connected over loopback, with one group of tally machines. */
@@ -209,20 +208,17 @@ public final class HostCluster implements AutoCloseable {
 
   /** Without a target, the leader only steps down. */
   public RaftClientReply transfer(String from, String to) throws IOException {
-    RaftHost host = hosts.get(from);
-    var request =
-        new TransferLeadershipRequest(
-            ClientId.randomId(),
-            RaftPeerId.valueOf(from),
-            group(),
-            callId.incrementAndGet(),
-            RaftPeerId.getRaftPeerId(to),
-            5_000);
-    return host.transport()
-        .transferring(
-            group(),
-            () -> JavaUtils.callAsUnchecked(() -> host.server().transferLeadershipAsync(request)))
-        .join();
+    return hosts
+        .get(from)
+        .server()
+        .transferLeadership(
+            new TransferLeadershipRequest(
+                ClientId.randomId(),
+                RaftPeerId.valueOf(from),
+                group(),
+                callId.incrementAndGet(),
+                RaftPeerId.getRaftPeerId(to),
+                5_000));
   }
 
   void stopAll() {

@@ -7,7 +7,6 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.options.EngineOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.Condition;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,11 +38,8 @@ class MissedCommitTest {
       signal.waiting.await();
       signal.loseNext.set(true);
 
-      // With a condition, or the loop would apply it.
-      Slice key = Slice.utf8("first");
-      Command delete =
-          Command.of(new WriteBatch().delete(key)).when(List.of(new Condition.Present(key)));
-      assertThat(leader.propose(delete).get()).isEqualTo(new CommandResult.Applied(2));
+      assertThat(leader.propose(Command.of(new WriteBatch().delete(Slice.utf8("first")))).get())
+          .isEqualTo(new CommandResult.Applied(2));
       assertThat(signal.loseNext).isFalse();
     }
   }

@@ -124,18 +124,11 @@ public record Command(
   }
 
   public boolean deletesRanges() {
-    // Asked for each blind put, so it builds no stream.
-    for (WriteBatch.Mutation mutation : mutations.mutations()) {
-      if (mutation instanceof WriteBatch.DeleteRange) {
-        return true;
-      }
-    }
-    for (Update update : updates) {
-      if (update instanceof Update.Plain(WriteBatch.DeleteRange _)) {
-        return true;
-      }
-    }
-    return false;
+    return mutations.mutations().stream().anyMatch(WriteBatch.DeleteRange.class::isInstance)
+        || updates.stream()
+            .anyMatch(update ->
+                update instanceof Update.Plain plain
+                    && plain.mutation() instanceof WriteBatch.DeleteRange);
   }
 
   /** Whether only nodes of feature level 9 can apply it. */

@@ -103,11 +103,6 @@ public final class ApplyReadAhead {
     }
   }
 
-  /** Whether no reads are planned, for which an entry could wait. */
-  boolean isIdle() {
-    return window.isEmpty();
-  }
-
   /** Whether the reads of a large entry have pushed each other out of the cache, by a sample. */
   private static boolean wereEvicted(List<Lookup> lookups) {
     try {

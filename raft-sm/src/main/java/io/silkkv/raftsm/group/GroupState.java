@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +43,11 @@ public final class GroupState implements AutoCloseable {
   private final Snapshots snapshots;
   private final Replays replays;
   private final ApplyReadAhead readAhead;
-  private final BlindWrites blindWrites;
   private final Executor readers;
   private final SingleFlightTask replaying;
   private final SingleFlightTask snapshotting;
   private final AtomicLong installs = new AtomicLong();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
 
   /** Held, outside of the lock, while files of the group are written. */
   private final Object storing = new Object();
@@ -116,7 +114,6 @@ public final class GroupState implements AutoCloseable {
         new Replays(stores, earlyChildren, snapshots, log, this::settledIndex, listener, setup);
     this.readers = setup.readers().pool();
     this.readAhead = new ApplyReadAhead(stores, log, setup.readers());
-    this.blindWrites = new BlindWrites(stores, setup.snapshots());
     this.applier = replays.applier(shardSet, () -> snapshots.newest().shardSet(), false);
     this.replaying = new SingleFlightTask(setup.replays());
     this.snapshotting = new SingleFlightTask(setup.snapshots());
@@ -157,8 +154,7 @@ public final class GroupState implements AutoCloseable {
       LogEntry entry, Position at, long bytes, boolean replayed) throws IOException {
     List<@Nullable CommandResult> results = Collections.emptyList();
     boolean changed = false;
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (!closed && at.index() == shardSet.index() + 1) {
         if (entry instanceof LogEntry.Change) {
           snapshots.store();
@@ -173,34 +169,12 @@ public final class GroupState implements AutoCloseable {
         }
       }
       passed = Math.max(passed, at.index());
-    } finally {
-      lock.unlock();
     }
     if (changed && entry instanceof LogEntry.Change change) {
       listener.changed(change.change().describe());
       replayIfDue();
     }
     return results;
-  }
-
-  /**
-   * Runs the {@linkplain #apply application} of the next entry if that cannot block: it reads no
-   * key, and all locks that it needs are free. For the one thread that applies.
-   *
-   * @return whether it has run
-   */
-  public boolean runUnlessBlocking(LogEntry entry, Runnable application) {
-    if (!lock.tryLock()) {
-      return false;
-    }
-    try {
-      return !closed
-          && earlyChildren.isEmpty()
-          && readAhead.isIdle()
-          && blindWrites.runIfFree(entry, shardSet, application);
-    } finally {
-      lock.unlock();
-    }
   }
 
   /** As of now; it changes while it is read. */
@@ -210,11 +184,8 @@ public final class GroupState implements AutoCloseable {
 
   /** As of now, between two entries. */
   public ShardSet copy() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       return shardSet.copy();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -288,15 +259,12 @@ public final class GroupState implements AutoCloseable {
    * @return null when this replica has not applied that far
    */
   public @Nullable ShardSet offer(long minIndex) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       long min = Math.max(minIndex, Math.max(shardSet.changedAt(), snapshots.durable().index()));
       if (offered == null || offered.index() < min) {
         offered = shardSet.copy();
       }
       return isCurrent() && offered.index() >= minIndex ? offered : null;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -308,8 +276,7 @@ public final class GroupState implements AutoCloseable {
       }
       openStores(received, stores);
       snapshots.install(received);
-      lock.lock();
-      try {
+      synchronized (lock) {
         if (received.index() > shardSet.index()) {
           installs.incrementAndGet();
           earlyChildren.clear();
@@ -317,8 +284,6 @@ public final class GroupState implements AutoCloseable {
           applier = replays.applier(shardSet, () -> snapshots.newest().shardSet(), false);
         }
         releaseWhoLeft();
-      } finally {
-        lock.unlock();
       }
     }
     listener.changed("the shards of a checkpoint at index " + received.index() + " are installed");
@@ -335,11 +300,8 @@ public final class GroupState implements AutoCloseable {
   }
 
   private boolean isCurrentBetweenEntries() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       return isCurrent();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -361,14 +323,11 @@ public final class GroupState implements AutoCloseable {
    */
   public void mirror(ShardSetChange.SplitShard divide, ReplicaStore child, ShardSet from) {
     long parent = divide.shardId();
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (closed || !serves(parent) || !stores.get(parent).holds(divide.split().at())) {
         return;
       }
       earlyChildren.put(parent, child);
-    } finally {
-      lock.unlock();
     }
     long _ = catchUp(child.shardId(), from);
   }
@@ -408,13 +367,10 @@ public final class GroupState implements AutoCloseable {
       if (closed) {
         return;
       }
-      lock.lock();
-      try {
+      synchronized (lock) {
         if (snapshots.isFlushed(shardSet)) {
           snapshots.addCandidate(shardSet);
         }
-      } finally {
-        lock.unlock();
       }
       Snapshots.Candidate next = snapshots.next(shardSet.index());
       try {
@@ -429,11 +385,8 @@ public final class GroupState implements AutoCloseable {
         }
         storeFailed = true;
       }
-      lock.lock();
-      try {
+      synchronized (lock) {
         releaseWhoLeft();
-      } finally {
-        lock.unlock();
       }
     }
   }
@@ -457,11 +410,8 @@ public final class GroupState implements AutoCloseable {
   }
 
   private long settledIndex() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       return closed ? -1 : shardSet.index();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -496,11 +446,8 @@ public final class GroupState implements AutoCloseable {
   @Override
   public void close() {
     synchronized (storing) {
-      lock.lock();
-      try {
+      synchronized (lock) {
         closed = true;
-      } finally {
-        lock.unlock();
       }
     }
     replays.close();

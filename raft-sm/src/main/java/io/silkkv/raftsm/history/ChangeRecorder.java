@@ -10,11 +10,6 @@ public interface ChangeRecorder {
   /** Adds a record, once readers of the engine see its changes. */
   default void record(HistoryRecord record) {}
 
-  /** Whether the record of a small entry would wait for no file now. */
-  default boolean hasRoom() {
-    return true;
-  }
-
   /** The store is at a sequence, and has given all records that it will give up to there. */
   default void reached(long sequence) {}
 

@@ -97,11 +97,6 @@ final class ShardHistory implements ChangeRecorder {
   }
 
   @Override
-  public boolean hasRoom() {
-    return files.memoryBytes().get() < MEMORY_BYTES / 2;
-  }
-
-  @Override
   public void reached(long sequence) {
     reached = sequence;
     if (awaiting > 0) {

@@ -31,11 +31,6 @@ public record RaftSettings(
   /** The queue of a log holds so many entries of the largest size. */
   public static final int QUEUED_ENTRIES = 4;
 
-  /**
-   * A leader's loop applies so much before Ratis hears of it, and no longer counts it as in flight.
-   */
-  public static final int UNPASSED_BYTES = 1 << 20;
-
   private static final int KIB = 1024;
   private static final int MIB = 1024 * KIB;
 

@@ -1,13 +1,10 @@
 package io.silkkv.raftsm.ratis;
 
 import java.io.IOException;
-import java.util.EnumSet;
-import java.util.Set;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,9 +14,6 @@ import org.slf4j.LoggerFactory;
  * machine, and takes them away before it. Thread-safe.
  */
 final class DivisionLookup {
-  private static final Set<LifeCycle.State> STARTING =
-      EnumSet.of(LifeCycle.State.NEW, LifeCycle.State.STARTING);
-
   private static final Logger LOG = LoggerFactory.getLogger(DivisionLookup.class);
 
   private final BaseStateMachine machine;
@@ -57,17 +51,6 @@ final class DivisionLookup {
     RaftLog log = log();
     TermIndex last = log == null ? null : log.getLastEntryTermIndex();
     return last == null ? -1 : last.getIndex();
-  }
-
-  /** The last entry that is applied, and that Ratis' applying thread has passed. */
-  long passedIndex() {
-    RaftServer.Division division = division();
-    long applied = machine.getLastAppliedTermIndex().getIndex();
-    // One that starts has not led, and may not have that thread yet.
-    if (division == null || STARTING.contains(division.getInfo().getLifeCycleState())) {
-      return applied;
-    }
-    return Math.min(applied, division.getInfo().getLastAppliedIndex());
   }
 
   /** -1 while nothing is committed, or there is no log. */

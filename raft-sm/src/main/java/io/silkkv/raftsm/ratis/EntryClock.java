@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * An idle applying thread starts at that moment, though; and while it is busy with earlier entries,
  * an entry waits for it whether it is committed or not.
  *
- * <p>Used by whoever applies; see {@link ApplyTurns}.
+ * <p>Used by the applying thread only.
  */
 final class EntryClock {
   private final LogSyncs syncs;

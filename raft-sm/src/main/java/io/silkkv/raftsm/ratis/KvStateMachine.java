@@ -23,7 +23,6 @@ import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.ratis.log.TermFile;
-import io.silkkv.raftsm.ratis.transport.LoopApplier;
 import io.silkkv.raftsm.ratis.transport.TermFileSlot;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.status.ReplicaListener;
@@ -35,7 +34,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
@@ -71,13 +69,12 @@ import org.slf4j.LoggerFactory;
  * <p>A Ratis snapshot is nothing but the position of a shard set whose shards are flushed: it costs
  * no copy, and after a restart Ratis replays what comes after it. Ratis is never asked to take one.
  *
- * <p>Threads: Ratis applies entries and reinitializes on one thread per group, and a leader's event
- * loop applies some before it ({@link ApplyTurns}). Ratis starts transactions on the proposing
- * thread, and sends notifications from any thread, some while it holds its lock. Nothing here holds
- * a lock while it takes Ratis' server lock. A failure to apply, and a failed log, are reported as
- * fatal.
+ * <p>Threads: Ratis applies entries and reinitializes on one thread per group, starts transactions
+ * on the proposing thread, and sends notifications from any thread, some while it holds its lock.
+ * Nothing here holds a lock while it calls Ratis. A failure to apply, and a failed log, are
+ * reported as fatal.
  */
-public final class KvStateMachine extends BaseStateMachine implements LoopApplier {
+public final class KvStateMachine extends BaseStateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(KvStateMachine.class);
 
   private final long number;
@@ -93,12 +90,6 @@ public final class KvStateMachine extends BaseStateMachine implements LoopApplie
   private final EntryClock clock;
   private final SnapshotInstaller installer;
   private final EntryCompression compression = new EntryCompression();
-
-  private final ApplyTurns turns =
-      new ApplyTurns(
-          () -> getLastAppliedTermIndex().getIndex(),
-          this::apply,
-          (entry, apply) -> group().state().runUnlessBlocking(entry, apply));
 
   /** The snapshot that Ratis knows. Never goes back: the log is purged up to it. */
   private final AtomicReference<Position> reported = new AtomicReference<>(Position.NONE);
@@ -156,8 +147,8 @@ public final class KvStateMachine extends BaseStateMachine implements LoopApplie
     }
     group().tick(ratis.committedIndex(), getLastAppliedTermIndex().getIndex());
     Position durable = group().state().snapshots().durable().position();
-    // A peer's shard set, or the loop, may be ahead of Ratis' thread, which still needs the log.
-    if (durable.index() <= ratis.passedIndex()) {
+    // A peer's shard set may be ahead of what Ratis has applied.
+    if (durable.index() <= getLastAppliedTermIndex().getIndex()) {
       report(durable);
     }
     LogMaintenance log = maintenance;
@@ -395,23 +386,12 @@ public final class KvStateMachine extends BaseStateMachine implements LoopApplie
   public TransactionContext preAppendTransaction(TransactionContext context) {
     if (context.getStateMachineContext() instanceof Proposal proposal) {
       proposal.markAppended(environment.nanoTime().getAsLong());
-      turns.appending(context);
     }
     return context;
   }
 
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext context) {
-    turns.applyUnlessDone(context.getLogEntry().getIndex(), () -> apply(context));
-    return CompletableFuture.completedFuture(Message.EMPTY);
-  }
-
-  @Override
-  public boolean applyUpTo(long committed, Predicate<LogEntryProto> inLog) {
-    return turns.applyUpTo(committed, inLog);
-  }
-
-  private void apply(TransactionContext context) {
     LogEntryProto raw = context.getLogEntry();
     group().replayed().begin(ratis::lastIndex);
     ByteString bytes = raw.getStateMachineLogEntry().getLogData();
@@ -428,12 +408,13 @@ public final class KvStateMachine extends BaseStateMachine implements LoopApplie
       apply(() -> EntryCodec.decode(number, LogBytes.of(bytes)), at, size);
       group().replayed().applied(at.index(), bytes.size());
     }
+    return CompletableFuture.completedFuture(Message.EMPTY);
   }
 
   /** Raft's own entries: they hold nothing for us, but the position must pass them. */
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
-    turns.applyUnlessDone(index, () -> apply(LogEntry.Blank::new, new Position(term, index), 0));
+    apply(LogEntry.Blank::new, new Position(term, index), 0);
   }
 
   @CanIgnoreReturnValue

@@ -4,7 +4,6 @@ import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.propose.ProposalException;
 import io.silkkv.raftsm.propose.ProposalException.Reason;
 import io.silkkv.raftsm.propose.ProposalSink;
-import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,7 +33,6 @@ public final class RaftLogSink implements ProposalSink {
 
   private final String group;
   private final RaftServer.Division division;
-  private final RaftTransport transport;
   private final RaftClientAsynchronousProtocol log;
   private final AtomicLong callId = new AtomicLong();
   // Ratis chains the entries of a client; an entry that it refuses late would break the chain for
@@ -45,8 +43,7 @@ public final class RaftLogSink implements ProposalSink {
    * @throws IllegalStateException when the division does not take requests directly, which every
    *     division of this Ratis release does
    */
-  public RaftLogSink(String group, RaftServer.Division division, RaftTransport transport) {
-    this.transport = transport;
+  public RaftLogSink(String group, RaftServer.Division division) {
     this.group = group;
     this.division = division;
     if (!(division instanceof RaftClientAsynchronousProtocol direct)) {
@@ -58,10 +55,6 @@ public final class RaftLogSink implements ProposalSink {
 
   @Override
   public void append(Proposal proposal) {
-    transport.appending(division.getMemberId().getGroupId(), () -> submit(proposal));
-  }
-
-  private void submit(Proposal proposal) {
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(clientId)

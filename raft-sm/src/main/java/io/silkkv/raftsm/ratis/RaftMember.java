@@ -357,7 +357,7 @@ public final class RaftMember implements GroupMember {
           if (!caughtUp) {
             throw notTaken(peerId, new TimeoutException("its log stays behind"));
           }
-          return transport.transferring(group, () -> transfer(division, peerId));
+          return transfer(division, peerId);
         })
         // Ratis answers under its server's lock, which the caller's next transfer would wait for.
         .whenCompleteAsync((done, failure) -> ended(peerId, start, failure));

@@ -129,7 +129,7 @@ public final class RatisConsensus implements Consensus {
         division,
         transport,
         transport.gate(RaftGroupId.valueOf(spec.groupId())),
-        new RaftLogSink(machine.toString(), division, transport));
+        new RaftLogSink(machine.toString(), division));
   }
 
   @Override

@@ -36,9 +36,9 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <tr><td>raft.server.log.write.buffer.size</td><td>8MB</td><td>entryBytes + 8</td>
  *       <td>direct memory per group; must hold one entry and its frame</td></tr>
  *   <tr><td>raft.server.log.queue.byte-limit, .element-limit</td><td>64MB, 4096</td>
- *       <td>4 entries of the largest size and 1 MiB, 4096</td><td>heap per group</td></tr>
+ *       <td>4 entries of the largest size, 4096</td><td>heap per group</td></tr>
  *   <tr><td>raft.server.write.byte-limit, .element-limit</td><td>64MB, 4096</td>
- *       <td>4 entries of the largest size and 1 MiB, 1024</td><td>heap per led group</td></tr>
+ *       <td>4 entries of the largest size, 1024</td><td>heap per led group</td></tr>
  *   <tr><td>raft.server.log.force.sync.num</td><td>128</td><td>128</td><td>entries per sync; entries
  *       are batches already</td></tr>
  *   <tr><td>raft.server.log.unsafe-flush.enabled, .async-flush.enabled</td><td>false</td>
@@ -106,10 +106,7 @@ record RatisProperties(RaftSettings settings) {
   }
 
   private void addLog(Map<String, String> to) {
-    String fewEntries =
-        Long.toString(
-            (long) RaftSettings.QUEUED_ENTRIES * settings.entryBytes()
-                + RaftSettings.UNPASSED_BYTES);
+    String fewEntries = Long.toString((long) RaftSettings.QUEUED_ENTRIES * settings.entryBytes());
     to.put(
         RaftServerConfigKeys.Log.SEGMENT_SIZE_MAX_KEY, Integer.toString(settings.segmentBytes()));
     to.put(RaftServerConfigKeys.Log.SEGMENT_CACHE_NUM_MAX_KEY, "1");

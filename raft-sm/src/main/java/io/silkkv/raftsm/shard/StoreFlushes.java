@@ -8,10 +8,6 @@ import io.silkkv.raftsm.shard.StoreEngine.Open;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts the flushes of a store, under its mutex, so that the stored state describes exactly the
@@ -22,8 +18,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class StoreFlushes {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreFlushes.class);
-
   private final ReplicaStore store;
 
   /** The syncs in other shards' files that its next flush does first. */
@@ -80,26 +74,9 @@ public final class StoreFlushes {
     return now.engine().rotate(now.state().encode());
   }
 
-  /** Like {@link #rotateIfWanted}, on another thread. */
-  void rotateIfWantedOn(Executor thread) {
-    try {
-      if (rotationWanted) {
-        thread.execute(this::rotateIfWanted);
-      }
-    } catch (RejectedExecutionException busyOrStopped) {
-      LOG.debug("shard {}: its next step begins the flush", store.shardId(), busyOrStopped);
-    }
-  }
-
-  boolean isRotationWanted() {
-    return rotationWanted;
-  }
-
-  /**
-   * The mutex is only tried. Its holder, who may be the caller, checks again after releasing it.
-   */
+  /** The mutex must not be held: it is tried, and the holder checks again after releasing it. */
   void rotateIfWanted() {
-    while (rotationWanted && !store.mutex.isHeldByCurrentThread() && store.mutex.tryLock()) {
+    while (rotationWanted && store.mutex.tryLock()) {
       try {
         Open now = store.engines().current();
         rotationWanted = false;

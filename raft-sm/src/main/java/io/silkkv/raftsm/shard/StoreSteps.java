@@ -12,7 +12,6 @@ import io.silkkv.v1.HistoryRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -195,33 +194,6 @@ public final class StoreSteps {
     }
     appliedUpTo.accept(step.index());
     return results;
-  }
-
-  /** Takes the mutex if it is free, and then the caller must {@link #letGo}. */
-  public boolean tryHold() {
-    return store.mutex.tryLock();
-  }
-
-  /**
-   * Whether a step that reads no key would wait for nothing, and no flush is due. For the holder of
-   * the mutex.
-   */
-  public boolean hasRoom() {
-    Open now = store.engines().current();
-    return now != null
-        && now.engine().acceptsWrites()
-        && !store.flushes().isRotationWanted()
-        && store.history().recorder().hasRoom();
-  }
-
-  /**
-   * Ends a {@link #tryHold}.
-   *
-   * @param flushes begins the flush that was asked for meanwhile, which encodes all sessions
-   */
-  public void letGo(Executor flushes) {
-    store.mutex.unlock();
-    store.flushes().rotateIfWantedOn(flushes);
   }
 
   private boolean isNext(ShardStep step) {

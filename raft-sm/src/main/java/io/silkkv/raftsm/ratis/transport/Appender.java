@@ -128,7 +128,7 @@ final class Appender extends LogAppenderBase {
     throw new UnsupportedOperationException(this + " has no thread");
   }
 
-  /** Ratis calls this for every new entry, and every commit of its own. */
+  /** Ratis calls this for every new entry, and every commit. */
   @Override
   public void notifyLogAppender() {
     entries.wake();
@@ -282,14 +282,7 @@ final class Appender extends LogAppenderBase {
 
   /** The follower has synced more entries than before. */
   void matched() {
-    if (getLeaderState().isFollowerBootstrapping(getFollower()) || !transport.commitOnLoop(group)) {
-      getLeaderState().onFollowerSuccessAppendEntries(getFollower());
-    }
-  }
-
-  /** The loop has committed more. */
-  void committed() {
-    heartbeats.wakeForNews();
+    getLeaderState().onFollowerSuccessAppendEntries(getFollower());
   }
 
   /** The inherited notice names the server's term, though another may lead in that by now. */

@@ -44,7 +44,6 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -80,7 +79,6 @@ public final class RaftTransport {
   private final ConcurrentMap<RaftGroupId, TransferFinish> transfers = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, PromotionGate> probations = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, ApplyLag> lags = new ConcurrentHashMap<>();
-  private final ConcurrentMap<RaftGroupId, LoopCommits> commits = new ConcurrentHashMap<>();
   private final LagReports lagReports = new LagReports(lags::get);
 
   private final LeaderWatch leaders;
@@ -342,45 +340,11 @@ public final class RaftTransport {
                   ? "this replica's last election has failed"
                   : terms.obstacleToCampaign(division));
       deadElections.follow(division);
-      shortenSyncs(group, division);
+      QuickReplies.install(division, () -> terms.isIdle(group));
       leaders.add(division, new DivisionLog(division, transfer(group), this, events));
     }
     backlog.started(group);
     admitted.add(group);
-  }
-
-  private void shortenSyncs(RaftGroupId group, RaftServer.Division division) {
-    LogWorkerHooks hooks = new LogWorkerHooks(division);
-    LoopApplier applier =
-        division.getStateMachine() instanceof LoopApplier own ? own : (_, _) -> false;
-    var loop =
-        new LoopCommits(
-            division, applier, loopOf(group), transfer(group).appenders(), hooks.ratisCommits());
-    commits.put(group, loop);
-    hooks.install(division, loop::synced, () -> terms.isIdle(group));
-  }
-
-  /** A follower has synced more of a group's log. False if Ratis must be told. */
-  boolean commitOnLoop(RaftGroupId group) {
-    LoopCommits loop = commits.get(group);
-    return loop != null && loop.commit();
-  }
-
-  /** Gives Ratis an entry of a group's leader, which must be appended in no other way. */
-  public void appending(RaftGroupId group, Runnable append) {
-    LoopCommits loop = commits.get(group);
-    if (loop == null) {
-      append.run();
-    } else {
-      loop.appending(append);
-    }
-  }
-
-  /** Asks Ratis for the transfer of a group's leadership, which must begin in no other way. */
-  public <T> CompletableFuture<T> transferring(
-      RaftGroupId group, Supplier<CompletableFuture<T>> transfer) {
-    LoopCommits loop = commits.get(group);
-    return loop == null ? transfer.get() : loop.during(transfer);
   }
 
   TermGuard terms() {
@@ -489,7 +453,6 @@ public final class RaftTransport {
     transfers.remove(group);
     probations.remove(group);
     lags.remove(group);
-    commits.remove(group);
     forbidden.remove(group);
     admitted.remove(group);
     votes.forget(group.getUuid());

@@ -34,7 +34,6 @@ public enum RatisMember {
   IS_ELECTION_DUE("server.impl.FollowerState", "roleChangeChecking", Use.CALL, TimeDuration.class),
   BECOME_CANDIDATE("server.impl.RaftServerImpl", "changeToCandidate", Use.CALL, boolean.class),
   SERVER_STATE("server.impl.RaftServerImpl", "state", Use.READ, Object.class),
-  WAKE_UPDATER("server.impl.ServerState", "notifyStateMachineUpdater", Use.CALL, void.class),
   REPLY_POOL("server.impl.RaftServerImpl", "serverExecutor", Use.WRITE, ExecutorService.class),
   SET_MEMBERS("server.impl.ServerState", "setRaftConf", Use.CALL, RaftConfiguration.class),
   TRANSFERS("server.impl.RaftServerImpl", "transferLeadership", Use.READ, Object.class),
@@ -79,7 +78,7 @@ public enum RatisMember {
   private final String memberName;
   private final Use use;
 
-  /** Of the field, or of the method's only parameter; {@code void} if it has none. */
+  /** Of the field, or of the method's only parameter. */
   private final Class<?> type;
 
   RatisMember(String className, String memberName, Use use, Class<?> type) {
@@ -127,10 +126,7 @@ public enum RatisMember {
   private AccessibleObject resolve(ClassLoader ratis) throws ReflectiveOperationException {
     Class<?> owner = Class.forName(className, false, ratis);
     if (use == Use.CALL) {
-      Method method =
-          type == void.class
-              ? owner.getDeclaredMethod(memberName)
-              : owner.getDeclaredMethod(memberName, type);
+      Method method = owner.getDeclaredMethod(memberName, type);
       method.setAccessible(true);
       return method;
     }
@@ -164,14 +160,6 @@ public enum RatisMember {
 
   @Nullable Object call(Object owner, Object argument) throws ReflectiveOperationException {
     return ((Method) resolved()).invoke(owner, argument);
-  }
-
-  void run(Object owner) {
-    try {
-      ((Method) resolved()).invoke(owner);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("cannot call " + this, e);
-    }
   }
 
   private AccessibleObject resolved() {

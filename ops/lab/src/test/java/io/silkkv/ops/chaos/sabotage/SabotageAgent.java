@@ -57,8 +57,7 @@ public final class SabotageAgent {
   public static void premain(String argument, Instrumentation instrumentation) {
     System.err.println("SABOTAGE: this node has the bug " + argument);
     if (Bug.valueOf(argument) == Bug.LATE_APPEND) {
-      // As with sixteen CPUs, so that a stalled event loop seldom has the next leader's
-      // connections.
+      // As with 16 CPUs, so that a stalled event loop seldom has the next leader's connections.
       System.setProperty("io.netty.availableProcessors", "16");
     }
     changes(Bug.valueOf(argument)).forEach(change -> change.install(instrumentation));
@@ -71,10 +70,6 @@ public final class SabotageAgent {
               new Change(
                   "org.apache.ratis.server.impl.LeaderStateImpl$MinMajorityMax",
                   named("getMajority"),
-                  OneIsEnough.class),
-              new Change(
-                  "io.silkkv.raftsm.ratis.transport.LoopCommits",
-                  named("ofMajority"),
                   OneIsEnough.class));
       case READ_WITHOUT_LEASE ->
           List.of(

@@ -119,7 +119,13 @@ final class NodeSelector {
     if (leader != null && known.findNode(leader) != null && usable.test(leader)) {
       return known.node(leader);
     }
-    String chosen = firstReplica(shard, usable);
+    // A handshake takes longer than a forwarded call. But that replica may be cut off from the
+    // leader, so later attempts try them all.
+    Predicate<String> open = nodeId -> streams.isEstablished(routes.address(known.node(nodeId)));
+    String chosen = operation.attempts() <= 1 ? firstReplica(shard, usable.and(open)) : null;
+    if (chosen == null) {
+      chosen = firstReplica(shard, usable);
+    }
     if (chosen == null) {
       chosen = firstReplica(shard, allowed);
     }

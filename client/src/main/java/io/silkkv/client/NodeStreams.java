@@ -110,6 +110,11 @@ final class NodeStreams {
     return null;
   }
 
+  /** Whether a call to there needs no handshake. */
+  boolean isEstablished(String address) {
+    return established(address) != null;
+  }
+
   /** A call has failed on this stream. */
   void failed(NodeStream stream) {
     if (stream.failedToConnect() && established(stream.address()) == null) {

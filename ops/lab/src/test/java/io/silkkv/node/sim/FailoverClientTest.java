@@ -16,12 +16,15 @@ import io.silkkv.client.SimulatedClient;
 import io.silkkv.client.WatchOptions;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.WatchGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -49,6 +52,9 @@ class FailoverClientTest extends TransactionFixture {
 
   /** The gRPC calls that the client has begun. */
   private int begun;
+
+  /** The addresses to which it has opened a stream of calls. */
+  private final Set<String> callStreams = new HashSet<>();
 
   private int watchStreams;
 
@@ -94,6 +100,24 @@ class FailoverClientTest extends TransactionFixture {
     }
     assertThat(median(slowest)).isLessThan(Duration.ofMillis(100));
     assertEachIncrementCountsOnce();
+  }
+
+  @Test
+  void waitingCallsFollowTheirScoutAndOpenNoFurtherStream() {
+    List<Integer> opened = new ArrayList<>();
+    for (int i = 0; i < FAULTS; i++) {
+      use(KvClient.builder());
+      SimulatedNode leader = cluster.leaderOf(2).orElseThrow();
+      load(Duration.ofMillis(5));
+      lastEnd();
+      callStreams.clear();
+      deafen(leader);
+      load(Duration.ofMillis(100));
+      lastEnd();
+      opened.add(callStreams.size());
+      world.mendLinks();
+    }
+    assertThat(opened.stream().sorted().toList().get(FAULTS / 2)).isEqualTo(1);
   }
 
   @Test
@@ -234,6 +258,9 @@ class FailoverClientTest extends TransactionFixture {
     public <Q, R> ClientCall<Q, R> interceptCall(
         MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
       begun++;
+      if (method.equals(KvGrpc.getStreamMethod())) {
+        callStreams.add(address);
+      }
       if (method.equals(WatchGrpc.getStreamMethod())) {
         watchStreams++;
         watchedAt = address;

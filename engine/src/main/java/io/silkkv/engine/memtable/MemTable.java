@@ -176,8 +176,8 @@ public final class MemTable extends RefCounted {
   public @Nullable Header header(Slice key, long sequence) {
     checkRetained();
     long deleted = ranges.newestOf(key, sequence);
-    int node = list.atOrAfter(key, sequence);
-    if (node == SkipList.NONE || !list.hasKey(node, key) || list.sequence(node) < deleted) {
+    int node = list.find(key, sequence);
+    if (node == SkipList.NONE || list.sequence(node) < deleted) {
       return deleted > 0 ? new Header(ValueKind.DELETE, deleted, 0, 0) : null;
     }
     ValueKind kind = list.kind(node);
@@ -191,8 +191,8 @@ public final class MemTable extends RefCounted {
   }
 
   private @Nullable LookupResult point(Slice key, long sequence) {
-    int node = list.atOrAfter(key, sequence);
-    if (node == SkipList.NONE || !list.hasKey(node, key)) {
+    int node = list.find(key, sequence);
+    if (node == SkipList.NONE) {
       return null;
     }
     ValueKind kind = list.kind(node);

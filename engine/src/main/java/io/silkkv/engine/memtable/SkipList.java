@@ -86,7 +86,6 @@ final class SkipList {
   /** The writer's: whether {@link #splice} holds above its lowest level. */
   private boolean spliceIsWhole;
 
-  /** The writer's. */
   private final InsertHints recent = new InsertHints();
 
   /** The marks of the head's links; stored with release, loaded with acquire. */
@@ -155,11 +154,8 @@ final class SkipList {
     int hash = key.hashCode();
     // A higher node, and any mark, needs the preceding nodes of the upper levels too.
     int guess = levels == 1 && marksFrom == NEVER ? recent.of(hash) : NONE;
-    int following = guess == NONE ? NONE : next(guess, 0);
-    spliceIsWhole =
-        following == NONE
-            || compare(guess, key, sequence) >= 0
-            || compare(following, key, sequence) < 0;
+    int following = afterIfRight(guess, key, sequence);
+    spliceIsWhole = following == NONE;
     if (spliceIsWhole) {
       following = following(surround(key, sequence, splice));
     } else {
@@ -167,6 +163,16 @@ final class SkipList {
     }
     recent.remember(hash, splice[0]);
     return following;
+  }
+
+  /** The node after a guess, if (key, sequence) belongs between the two; else {@link #NONE}. */
+  private int afterIfRight(int guess, Slice key, long sequence) {
+    int following = guess == NONE ? NONE : next(guess, 0);
+    return following != NONE
+            && compare(guess, key, sequence) < 0
+            && compare(following, key, sequence) >= 0
+        ? following
+        : NONE;
   }
 
   private int randomHeight() {
@@ -303,6 +309,13 @@ final class SkipList {
     return following(surround(key, sequence, null));
   }
 
+  /** The newest node of a key that is not newer than a sequence; {@link #NONE} without one. */
+  int find(Slice key, long sequence) {
+    int hinted = afterIfRight(recent.of(key.hashCode()), key, sequence);
+    int node = hinted != NONE ? hinted : atOrAfter(key, sequence);
+    return node != NONE && hasKey(node, key) ? node : NONE;
+  }
+
   /** The last node that is before (key, sequence) in internal order. */
   int before(Slice key, long sequence) {
     return preceding(surround(key, sequence, null));
@@ -374,7 +387,7 @@ final class SkipList {
     return length - key.length();
   }
 
-  boolean hasKey(int node, Slice key) {
+  private boolean hasKey(int node, Slice key) {
     return compareKey(arena.slab(node), arena.offset(node), key) == 0;
   }
 

@@ -22,7 +22,9 @@ import io.silkkv.raftsm.ratis.log.LogEnd;
 import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.ratis.log.LogSyncs;
 import io.silkkv.raftsm.ratis.log.Segment;
+import io.silkkv.raftsm.ratis.log.SegmentChannel;
 import io.silkkv.raftsm.ratis.log.TermFile;
+import io.silkkv.raftsm.ratis.log.ZerosAhead;
 import io.silkkv.raftsm.ratis.transport.TermFileSlot;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.status.ReplicaListener;
@@ -191,7 +193,8 @@ public final class KvStateMachine extends BaseStateMachine {
     TermFileSlot.fill(storage, terms);
     termFile = terms;
     syncHook =
-        new LogSyncHook(files, log, own.endMarker(), syncs, this::logWritten, listener::fatal);
+        new LogSyncHook(
+            files, log, own.endMarker(), syncs, this::takeOver, this::logWritten, listener::fatal);
     if (own.ban().inForce()) {
       member.mayVote(false);
     }
@@ -210,10 +213,11 @@ public final class KvStateMachine extends BaseStateMachine {
   private void logWritten(long bytes, long zeros, boolean extended) {
     listener.logWritten(bytes, extended);
     listener.logPreallocated(zeros);
+  }
+
+  private @Nullable SegmentChannel takeOver(ZerosAhead zeros) throws IOException {
     LogMaintenance log = maintenance;
-    if (log != null) {
-      log.synced();
-    }
+    return log == null ? null : log.takeOverSegment(zeros);
   }
 
   private Set<String> givenVoters(RaftServer server) {

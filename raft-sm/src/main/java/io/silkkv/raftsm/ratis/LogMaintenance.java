@@ -5,10 +5,13 @@ import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.ratis.log.LogBudget;
 import io.silkkv.raftsm.ratis.log.LogPurger;
+import io.silkkv.raftsm.ratis.log.SegmentChannel;
+import io.silkkv.raftsm.ratis.log.ZerosAhead;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
 import io.silkkv.raftsm.ratis.transport.CachedEntries;
-import io.silkkv.raftsm.ratis.transport.LogChecksum;
+import io.silkkv.raftsm.ratis.transport.SegmentOutput;
 import io.silkkv.raftsm.ratis.transport.SegmentSize;
+import java.io.IOException;
 import java.util.concurrent.Executor;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -49,9 +52,9 @@ final class LogMaintenance {
     }
   }
 
-  /** On the log's thread, after each sync. */
-  void synced() {
-    LogChecksum.install(log);
+  /** See {@link SegmentOutput}. */
+  SegmentChannel takeOverSegment(ZerosAhead zeros) throws IOException {
+    return SegmentOutput.takeOver(log, zeros);
   }
 
   /** Ratis is about to close the log. Any thread may call it. */

@@ -28,7 +28,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <tr><td>raft.server.log.segment.cache.size.max</td><td>200MB</td><td>2 segments</td>
  *       <td>heap</td></tr>
  *   <tr><td>raft.server.log.preallocated.size</td><td>4MB</td><td>0</td>
- *       <td>zeros double the bytes written; {@link io.silkkv.raftsm.ratis.log.LogSyncHook} adds them while
+ *       <td>zeros double the bytes written; {@link io.silkkv.raftsm.ratis.log.ZerosAhead} adds them while
  *       entries are small</td></tr>
  *   <tr><td>raft.server.log.appender.buffer.byte-limit</td><td>4MB</td><td>entryBytes (3 MiB)</td>
  *       <td>the largest entry: a value of 2 MiB, its key and its frame. A larger entry would make

@@ -13,9 +13,9 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs SilkKV's own work around each fsync of a Ratis log. Before it, it preallocates ({@link
- * ZerosAhead}). Between the fsync and its acknowledgement, it syncs the directory for a new
- * segment, which Ratis leaves out, and moves the {@link LogEndMarker}.
+ * Runs SilkKV's own work between each fsync of a Ratis log and its acknowledgement. For a new
+ * segment, it syncs the directory, which Ratis leaves out, and installs a {@link SegmentChannel}.
+ * Then it moves the {@link LogEndMarker}.
  *
  * <p>Ratis has no callback for that moment. But its log thread asks for a future before an fsync or
  * a truncation, and calls {@code get()} on it right after. That call does the work. When it fails,
@@ -37,16 +37,28 @@ public final class LogSyncHook implements StateMachine.DataApi {
     void accept(long bytes, long zeros, boolean extended);
   }
 
+  /** Ratis' writer of the open segment. */
+  public interface Output {
+    /** Returns the channel that it uses from now on; null if the writer is not within reach yet. */
+    @Nullable SegmentChannel takeOver(ZerosAhead zeros) throws IOException;
+  }
+
   private final FileSystem files;
   private final Path log;
   private final LogEndMarker endMarker;
   private final LogSyncs syncs;
+  private final Output output;
   private final Writes written;
   private final BiConsumer<String, Throwable> fatal;
 
   /** The segment that is being written, once its name is durable. */
   @GuardedBy("this")
-  private @Nullable ZerosAhead segment;
+  private @Nullable Path segment;
+
+  @GuardedBy("this")
+  private @Nullable SegmentChannel channel;
+
+  private final ZerosAhead zeros = new ZerosAhead();
 
   /** Of all entries in that segment: Ratis rolls when the term changes. */
   @GuardedBy("this")
@@ -67,12 +79,14 @@ public final class LogSyncHook implements StateMachine.DataApi {
       Path log,
       LogEndMarker endMarker,
       LogSyncs syncs,
+      Output output,
       Writes written,
       BiConsumer<String, Throwable> fatal) {
     this.files = files;
     this.log = log;
     this.endMarker = endMarker;
     this.syncs = syncs;
+    this.output = output;
     this.written = written;
     this.fatal = fatal;
   }
@@ -98,33 +112,30 @@ public final class LogSyncHook implements StateMachine.DataApi {
   @Override
   public CompletableFuture<Void> flush(long index) {
     syncs.began();
-    syncing();
     return new Afterwards(() -> {
       synced(index);
       syncs.ended(index);
     });
   }
 
-  private synchronized void syncing() {
-    if (segment != null && !segment.syncing()) {
-      segment = null;
-    }
-  }
-
   private synchronized void synced(long index) throws IOException {
-    if (segment != null) {
-      ZerosAhead.Written sync = segment.synced();
+    if (channel != null && channel.isOpen()) {
+      SegmentChannel.Written sync = channel.lastSync();
       written.accept(sync.bytes() + SYNC_BYTES, sync.zeros(), sync.extended());
     } else {
-      // The growth is unknown: the segment may hold entries from before the start.
+      // It went through Ratis' own channel, so its size is unknown.
       written.accept(SYNC_BYTES, 0, true);
+      channel = output.takeOver(zeros);
+    }
+    // It loses its name by a roll, or if somebody deletes it.
+    if (segment == null || !files.exists(segment)) {
       Path open = Segment.open(files, log);
       if (open == null) {
         throw new IOException("the open segment in " + log + " was deleted");
       }
       files.syncDirectory(log);
       term = SegmentScan.firstTerm(files, open);
-      segment = new ZerosAhead(files, open);
+      segment = open;
     }
     if (truncation == null) {
       truncating = false;

@@ -7,6 +7,7 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
+import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -50,7 +51,10 @@ public enum RatisMember {
   LOG_WORKER(RatisMember.LOG, "fileLogWorker", Use.READ, Object.class),
   COMMIT_EVENT(RatisMember.LOG + "Worker", "submitUpdateCommitEvent", Use.WRITE, Runnable.class),
   SEGMENT_OUTPUT(RatisMember.LOG + "Worker", "out", Use.READ, Object.class),
-  CHECKSUM(RatisMember.LOG + "OutputStream", "checksum", Use.WRITE, PureJavaCrc32C.class);
+  CHECKSUM(RatisMember.LOG + "OutputStream", "checksum", Use.WRITE, PureJavaCrc32C.class),
+  BUFFERED_OUTPUT(RatisMember.LOG + "OutputStream", "out", Use.READ, Object.class),
+  CHANNEL(
+      "server.raftlog.segmented.BufferedWriteChannel", "fileChannel", Use.WRITE, FileChannel.class);
 
   private static final String LOG = "server.raftlog.segmented.SegmentedRaftLog";
   private static final String CACHE = "server.raftlog.segmented.SegmentedRaftLogCache";

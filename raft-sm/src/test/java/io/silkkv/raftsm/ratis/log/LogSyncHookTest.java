@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,6 +30,7 @@ class LogSyncHookTest {
   private LogFiles log;
   private LogEndMarker endMarker;
   private LogSyncHook watch;
+  private SegmentChannel channel;
 
   @BeforeEach
   void start() throws IOException {
@@ -40,6 +44,7 @@ class LogSyncHookTest {
             LogFiles.LOG,
             endMarker,
             new LogSyncs(() -> 0, nanos -> {}),
+            zeros -> channel = new SegmentChannel(openFile(), zeros),
             (bytes, zeros, extended) -> written.add(bytes + (extended ? " and metadata" : "")),
             (what, cause) -> {
               throw new AssertionError(what, cause);
@@ -49,6 +54,13 @@ class LogSyncHookTest {
   @AfterEach
   void stop() throws IOException {
     endMarker.close();
+    if (channel != null) {
+      channel.close();
+    }
+  }
+
+  private FileChannel openFile() throws IOException {
+    return FileChannel.open(Files.createTempFile(directory, "", ""), StandardOpenOption.WRITE);
   }
 
   @Test
@@ -128,16 +140,21 @@ class LogSyncHookTest {
 
   @Test
   void aSyncReportsItsDeviceWritesBeforeAnyEntryIsApplied() throws Exception {
-    Path segment = LogFiles.LOG.resolve("log_inprogress_0");
-    watch.flush(9).get();
-    long before = disk.size(segment);
-    disk.delete(segment);
-    log.open(0, 2_000);
-    watch.flush(2_000).get();
-    watch.flush(2_000).get();
+    watch.flush(5).get();
+    for (long index = 6; index <= 7; index++) {
+      assertThat(channel.write(ByteBuffer.allocate(1_000))).isEqualTo(1_000);
+      channel.force(false);
+      watch.flush(index).get();
+    }
+    channel.close();
+    watch.flush(8).get();
 
     assertThat(written)
         .containsExactly(
-            "4096 and metadata", (disk.size(segment) - before + 4096) + " and metadata", "4096");
+            "4096 and metadata",
+            (5096 + ZerosAhead.MIN_BYTES) + " and metadata",
+            "5096",
+            "4096 and metadata");
+    assertThat(channel.isOpen()).as("the next segment has its own").isTrue();
   }
 }

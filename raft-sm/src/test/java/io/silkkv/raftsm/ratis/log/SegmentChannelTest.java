@@ -8,8 +8,8 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.raftsm.ratis.transport.SegmentOutput;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The test plays Ratis' log thread, with Ratis' own writer. */
-class ZerosAheadTest {
+class SegmentChannelTest {
   private static final int SMALL = 1_000;
   private static final int LARGE = 50_000;
 
@@ -37,7 +37,7 @@ class ZerosAheadTest {
   private final FileSystem files = new LocalFileSystem(new IoCounters());
   private Path segment;
   private SegmentedRaftLogOutputStream writer;
-  private ZerosAhead zeros;
+  private SegmentChannel channel;
   private long entries;
   private long writtenBytes;
   private long zeroBytes;
@@ -48,7 +48,7 @@ class ZerosAheadTest {
     writer =
         new SegmentedRaftLogOutputStream(
             segment.toFile(), false, 64 << 20, 0, ByteBuffer.allocateDirect(1 << 20));
-    zeros = new ZerosAhead(files, segment);
+    channel = SegmentOutput.takeOver(writer, new ZerosAhead());
   }
 
   @AfterEach
@@ -72,9 +72,8 @@ class ZerosAheadTest {
 
   /** Whether it had to make a new length durable. */
   private boolean sync() throws IOException {
-    assertThat(zeros.syncing()).isTrue();
     writer.flush();
-    ZerosAhead.Written written = zeros.synced();
+    SegmentChannel.Written written = channel.lastSync();
     writtenBytes += written.bytes();
     zeroBytes += written.zeros();
     return written.extended();
@@ -117,18 +116,10 @@ class ZerosAheadTest {
   }
 
   @Test
-  void zerosThatTwoEntriesLeaveAreCountedUntilTheyAreTruncated() throws IOException {
-    long reachedDisk = 0;
-    for (int i = 0; i < 20; i++) {
-      long end = Files.size(segment) - trailingZeros();
-      write(i == 0 ? new int[] {LARGE - SMALL, LARGE} : new int[] {LARGE});
-      reachedDisk += Files.size(segment) - end;
-      sync();
-    }
+  void nothingIsWrittenBeforeTheSync() throws IOException {
+    write(LARGE, LARGE);
 
-    assertThat(trailingZeros()).isZero();
-    assertThat(writtenBytes).isEqualTo(reachedDisk);
-    assertThat(reachedDisk - Files.size(segment)).isLessThan(ZerosAhead.TRUNCATION_BYTES + LARGE);
+    assertThat(segment).hasSize(SegmentScan.FIRST_ENTRY);
   }
 
   @Test
@@ -160,13 +151,12 @@ class ZerosAheadTest {
 
   @Test
   void largeEntriesAmongSmallOnesAreCountedOnce() throws IOException {
-    append(LARGE, LARGE);
-    zeros = new ZerosAhead(files, segment);
     for (int i = 0; i < 300; i++) {
       append(i % 100 == 99 ? 500_000 : SMALL);
     }
 
-    assertThat(writtenBytes - zeroBytes).isBetween(1_800_000L, 2_400_000L);
+    assertThat(writtenBytes - zeroBytes)
+        .isEqualTo(Files.size(segment) - trailingZeros() - SegmentScan.FIRST_ENTRY);
   }
 
   @Test
@@ -176,40 +166,22 @@ class ZerosAheadTest {
       append(random.ints(1 + random.nextInt(3), 0, 2 << random.nextInt(17)).toArray());
     }
     for (int i = 0; i < 4; i++) {
-      append(500_000, 500_000);
+      // More than Ratis' buffer holds.
+      append(500_000, 500_000, 500_000);
     }
 
     assertThat(trailingZeros()).isZero();
   }
 
   @Test
-  void entriesBehindDamageAreNotCut() throws IOException {
-    append(LARGE);
-    long second = Files.size(segment);
-    write(500_000, 500_000);
-    assertThat(zeros.syncing()).isTrue();
-    writer.flush();
-    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-      file.seek(second);
-      file.write(new byte[512]);
-    }
-    byte[] damaged = Files.readAllBytes(segment);
+  void aClosedSegmentEndsWithItsEntries() throws IOException {
+    append(SMALL);
+    assertThat(trailingZeros()).isPositive();
 
-    assertThat(zeros.synced().extended()).isTrue();
+    writer.close();
 
-    assertThat(segment).hasBinaryContent(damaged);
-  }
-
-  @Test
-  void aRolledSegmentIsLeftAlone() throws IOException {
-    write(SMALL);
-    long bytes = Files.size(segment);
-    Path closed = Files.move(segment, directory.resolve("log_0-0"));
-
-    assertThat(zeros.syncing()).isFalse();
-
-    assertThat(closed).hasSize(bytes);
-    assertThat(segment).doesNotExist();
+    assertThat(trailingZeros()).isZero();
+    assertThat(channel.isOpen()).isFalse();
   }
 
   @ParameterizedTest

@@ -1,6 +1,6 @@
 # The slice of RheaKV and etcd, which need larger volumes.
 extends: slice
-minutes: 75
+minutes: 130
 systems: [rheakv, etcd]
 device-size: 4GB
 plot: ""

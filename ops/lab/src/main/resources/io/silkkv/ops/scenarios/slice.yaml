@@ -1,9 +1,10 @@
 # The highest burst and the highest steady rate of a slice of a real node.
 kind: slice
-minutes: 90
+minutes: 170
 systems: [silkkv, silkkv-none]
-rate: 120
-climb: 1.5
+rate: 150
+climb: 1.25
+tries: 3
 value: 1KiB
 batch: 32
 prefill: 768MB
@@ -21,4 +22,4 @@ rounds: 3
 max-rounds: 45
 warm-up-seconds: 60
 plot: slice.svg
-trial: {prefill: 8MB, climb: 10, peak-seconds: 2, idle-seconds: 1, rounds: 1, max-rounds: 1, warm-up-seconds: 2}
+trial: {prefill: 8MB, climb: 10, tries: 1, peak-seconds: 2, idle-seconds: 1, rounds: 1, max-rounds: 1, warm-up-seconds: 2}

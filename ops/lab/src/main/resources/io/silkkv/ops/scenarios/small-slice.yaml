@@ -1,6 +1,6 @@
 # A slice whose data fits into memory.
 extends: slice
-minutes: 40
+minutes: 90
 systems: [silkkv, etcd]
 prefill: 64MB
 shards: 1

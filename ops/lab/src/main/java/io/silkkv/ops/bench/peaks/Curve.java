@@ -10,13 +10,17 @@ import io.silkkv.ops.page.Axis;
 import io.silkkv.ops.page.Cell;
 import io.silkkv.ops.page.Plot;
 import io.silkkv.ops.page.Sheet;
+import io.silkkv.ops.page.Statistic;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
@@ -24,12 +28,12 @@ import java.util.stream.Stream;
 public record Curve(RunReport report, List<Step> steps) {
   /** Stands below the {@link #table}s. */
   static final String LEGEND =
-      "Figures are the highest p99 of any ten seconds, in ms, of puts or of gets. ✗ marks a rate that was not held.";
+      "Figures are the highest p99 of any ten seconds, in ms, of puts or of gets; with a range, the median of several tries. ✗ marks a rate that was not held.";
 
   private static final Pattern LOAD = Pattern.compile("-(\\d+)/s-(\\d+)B(?:-batch(\\d+))?");
 
   /**
-   * The rounds of one system at one rate.
+   * The rounds of one system at one rate. Of several tries, it is the median one.
    *
    * @param megabytes of values that a second of the peak puts
    * @param worst the worst window, in milliseconds
@@ -46,7 +50,29 @@ public record Curve(RunReport report, List<Step> steps) {
                 row.op().equals("put")
                     && row.workload().startsWith(name)
                     && !row.workload().endsWith(PeakPlan.REVERSED));
-    return new Curve(report, puts.rows().stream().map(run -> step(report, run)).toList());
+    Map<List<Object>, List<Step>> tries =
+        puts.rows().stream()
+            .map(run -> step(report, run))
+            .collect(
+                Collectors.groupingBy(
+                    step -> List.of(step.run().system(), step.megabytes()),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    return new Curve(report, tries.values().stream().map(Curve::median).toList());
+  }
+
+  /** With the range of all tries. Of two middle ones it is the worse, so most tries are as good. */
+  private static Step median(List<Step> tries) {
+    Step middle =
+        tries.stream()
+            .sorted(Comparator.comparing(Step::verdict).thenComparing(step -> step.worst().value()))
+            .toList()
+            .get(tries.size() / 2);
+    Statistic all = Statistic.median(tries.stream().map(step -> step.worst().value()).toList());
+    Cell worst =
+        Cell.range(
+            new Statistic(middle.worst().value(), all.min(), all.max()), middle.worst().invalid());
+    return new Step(middle.run(), middle.megabytes(), worst, middle.verdict());
   }
 
   private static Step step(RunReport report, Row run) {

@@ -34,9 +34,15 @@ import java.util.function.Function;
  * @param hardware its disks have no size, if that is to follow from the load
  * @param slice whether the data is aged, and the search is {@link RateSearch#throughSlice} or a
  *     {@link OverloadSweep}
+ * @param tries of each burst in that search
  */
 public record PeakPlan(
-    SilkVariants variants, Peaks peaks, ClusterLoad load, Hardware hardware, boolean slice) {
+    SilkVariants variants,
+    Peaks peaks,
+    ClusterLoad load,
+    Hardware hardware,
+    boolean slice,
+    int tries) {
   /** Follows the name of the workload in the second pass of {@code both-orders}. */
   static final String REVERSED = "-reversed";
 
@@ -80,7 +86,8 @@ public record PeakPlan(
             peaks,
             load(file),
             new Hardware(devices, null, scale, 0, busy),
-            slice);
+            slice,
+            kind.equals("slice") ? file.count("tries", 1, 9) : 1);
     List<String> systems = plan.variants.systems(file, ClusterSystem.PEERS);
     if (systems.contains(SilkVariants.RESP)) {
       throw ScenarioFile.refused("silkkv-resp takes no peaks: leave it out of the systems");

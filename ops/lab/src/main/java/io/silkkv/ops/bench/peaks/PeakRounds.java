@@ -50,7 +50,7 @@ final class PeakRounds implements RateSearch.Attempts {
   void search() throws IOException, InterruptedException {
     Peaks first = plan.peaks();
     if (first.climb() > 1) {
-      Optional<Peaks> held = RateSearch.throughSlice(first, this);
+      Optional<Peaks> held = RateSearch.throughSlice(first, plan.tries(), this);
       cluster
           .testbed()
           .bench()
@@ -58,13 +58,6 @@ final class PeakRounds implements RateSearch.Attempts {
     } else {
       RateVerdict _ = rounds(first, first.mostRounds());
     }
-  }
-
-  @Override
-  public RateVerdict sample(Peaks step) throws IOException, InterruptedException {
-    RateVerdict verdict = rounds(step, step.rounds());
-    runner.save();
-    return verdict;
   }
 
   @Override

@@ -53,6 +53,11 @@ public record Peaks(
     return at(name, Math.floor(rate / climb), Math.max(1, idleRate / climb), idleSeconds);
   }
 
+  /** One of several tries of this step. Each after the first has its number in its name. */
+  Peaks tried(int number) {
+    return number == 1 ? this : at(name + number, rate, idleRate, idleSeconds);
+  }
+
   /** Rounds of the same length that are all peak. */
   Peaks steady() {
     return at(STEADY, rate, idleRate, 0);

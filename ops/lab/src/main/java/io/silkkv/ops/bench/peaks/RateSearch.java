@@ -16,9 +16,6 @@ final class RateSearch {
 
   /** A system under load. */
   interface Attempts {
-    /** Runs the fewest rounds of a rate. */
-    RateVerdict sample(Peaks step) throws IOException, InterruptedException;
-
     /**
      * Lets the system recover, and runs a rate until it is held, breaks the limit, or has had the
      * most rounds.
@@ -30,19 +27,21 @@ final class RateSearch {
    * Finds the highest burst, up or down from the first one. Then it finds the highest steady rate,
    * which is no higher, and returns it. It gives up at a rate whose backlog shows no trend in the
    * most rounds, since cycles take even longer at the lower ones.
+   *
+   * @param tries of each burst. A steady rate has one, which lasts several cycles of compaction
    */
-  static Optional<Peaks> throughSlice(Peaks first, Attempts attempts)
+  static Optional<Peaks> throughSlice(Peaks first, int tries, Attempts attempts)
       throws IOException, InterruptedException {
     double lowest = first.rate() * LOWEST_SHARE;
     Peaks burst = first;
-    if (attempts.prove(first).keepsLimit()) {
-      while (attempts.sample(burst.higher()).keepsLimit()) {
+    if (isHeld(first, tries, attempts)) {
+      while (isHeld(burst.higher(), tries, attempts)) {
         burst = burst.higher();
       }
     } else {
       do {
         burst = burst.lower();
-      } while (burst.rate() >= lowest && !attempts.prove(burst).keepsLimit());
+      } while (burst.rate() >= lowest && !isHeld(burst, tries, attempts));
     }
     for (Peaks steady = burst.steady(); steady.rate() >= lowest; steady = steady.lower()) {
       RateVerdict verdict = attempts.prove(steady);
@@ -51,5 +50,15 @@ final class RateSearch {
       }
     }
     return Optional.empty();
+  }
+
+  /** By most of its tries, since one slow window can end a try. */
+  private static boolean isHeld(Peaks burst, int tries, Attempts attempts)
+      throws IOException, InterruptedException {
+    int kept = 0;
+    for (int number = 1; number <= tries; number++) {
+      kept += attempts.prove(burst.tried(number)).keepsLimit() ? 1 : 0;
+    }
+    return kept > tries / 2;
   }
 }

@@ -62,6 +62,23 @@ public class CurveTest {
   }
 
   @Test
+  void aBurstShowsItsMedianTry() {
+    RunReport report =
+        report(
+            peak("silkkv", "burst" + ONE, 150),
+            peak("silkkv", "burst2" + ONE, 40),
+            peak("silkkv", "burst3" + ONE, 60),
+            peak("silkkv", "burst" + THREE, 80),
+            peak("silkkv", "burst2" + THREE, 300),
+            peak("silkkv", "burst3" + THREE, 120));
+
+    SliceRates rates = SliceRates.of(report);
+
+    assertThat(rates.highestBurst("silkkv")).isEqualTo("1.0");
+    assertThat(rates.document("").markdown()).contains("| SilkKV | 60 (40–150) | 120 (80–300) ✗ |");
+  }
+
+  @Test
   void aSliceSaysWhatIsKnownOfASystemThatHeldNoRate() {
     RunReport report =
         report(

@@ -17,7 +17,7 @@ class PeakPlanTest {
     var load = new ClusterLoad(1024, keys, 1, 1, null);
     var scale = new ClusterSystem.Scale(0, 0, 300, true);
     var hardware = new Hardware(Hardware.PLAIN.devices(), null, scale, 0, 0);
-    var plan = new PeakPlan(null, steady, load, hardware, true);
+    var plan = new PeakPlan(null, steady, load, hardware, true, 3);
 
     assertThat(plan.peerRounds(steady)).isEqualTo(rounds);
   }

@@ -71,6 +71,9 @@ public final class LogSyncHook implements StateMachine.DataApi {
   /** Written under the lock, read without it. */
   private volatile boolean truncating;
 
+  /** Null before the first sync. */
+  private volatile @Nullable Thread logThread;
+
   /**
    * @param fatal told when the process has to end
    */
@@ -109,8 +112,14 @@ public final class LogSyncHook implements StateMachine.DataApi {
     return truncating;
   }
 
+  /** Whether the caller is the thread that syncs the log. */
+  public boolean isOnLogThread() {
+    return Thread.currentThread().equals(logThread);
+  }
+
   @Override
   public CompletableFuture<Void> flush(long index) {
+    logThread = Thread.currentThread();
     syncs.began();
     return new Afterwards(() -> {
       synced(index);

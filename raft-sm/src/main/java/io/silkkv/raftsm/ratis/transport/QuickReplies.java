@@ -1,15 +1,14 @@
 package io.silkkv.raftsm.ratis.transport;
 
+import io.silkkv.raftsm.ratis.log.LogSyncHook;
 import io.silkkv.raftsm.runtime.Threads;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a follower make its reply on the thread that has synced its log. Ratis would wake a thread
- * of a pool for that.
+ * of a pool for that, which costs a tenth of the lone puts.
  */
 final class QuickReplies {
   private QuickReplies() {}
@@ -21,20 +20,10 @@ final class QuickReplies {
    *     for the log's queue, and a reply takes that lock
    */
   static void install(RaftServer.Division division, BooleanSupplier noAppendWaits) {
-    // The log's thread makes itself known at each sync.
-    var logThread = new AtomicReference<@Nullable Thread>();
-    Object worker = RatisMember.LOG_WORKER.get(division.getRaftLog());
-    var commit = (Runnable) RatisMember.COMMIT_EVENT.get(worker);
-    Runnable afterSync =
-        () -> {
-          logThread.set(Thread.currentThread());
-          commit.run();
-        };
-    RatisMember.COMMIT_EVENT.set(worker, afterSync);
-
-    BooleanSupplier inPlace =
-        () -> Thread.currentThread().equals(logThread.get()) && noAppendWaits.getAsBoolean();
-    var pool = (ExecutorService) RatisMember.REPLY_POOL.get(division);
-    RatisMember.REPLY_POOL.set(division, Threads.inPlaceIf(inPlace, pool));
+    if (division.getStateMachine().data() instanceof LogSyncHook log) {
+      BooleanSupplier inPlace = () -> log.isOnLogThread() && noAppendWaits.getAsBoolean();
+      var pool = (ExecutorService) RatisMember.REPLY_POOL.get(division);
+      RatisMember.REPLY_POOL.set(division, Threads.inPlaceIf(inPlace, pool));
+    }
   }
 }

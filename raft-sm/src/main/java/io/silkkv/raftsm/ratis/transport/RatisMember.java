@@ -49,7 +49,6 @@ public enum RatisMember {
   CACHED_ENTRIES(RatisMember.SEGMENT, "entryCache", Use.READ, Map.class),
   CACHED_BYTES(RatisMember.SEGMENT, "totalCacheSize", Use.READ, AtomicLong.class),
   LOG_WORKER(RatisMember.LOG, "fileLogWorker", Use.READ, Object.class),
-  COMMIT_EVENT(RatisMember.LOG + "Worker", "submitUpdateCommitEvent", Use.WRITE, Runnable.class),
   SEGMENT_OUTPUT(RatisMember.LOG + "Worker", "out", Use.READ, Object.class),
   CHECKSUM(RatisMember.LOG + "OutputStream", "checksum", Use.WRITE, PureJavaCrc32C.class),
   BUFFERED_OUTPUT(RatisMember.LOG + "OutputStream", "out", Use.READ, Object.class),

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -104,6 +105,17 @@ class LogSyncHookTest {
     truncation.get();
     watch.flush(5).get();
     assertThat(watch.durableIndex()).isEqualTo(5);
+  }
+
+  @Test
+  void onlyTheThreadThatSyncsIsTheLogs() throws Exception {
+    assertThat(watch.isOnLogThread()).isFalse();
+    watch.flush(9).get();
+
+    assertThat(watch.isOnLogThread()).isTrue();
+    var elsewhere = new FutureTask<>(watch::isOnLogThread);
+    Thread.ofVirtual().start(elsewhere).join();
+    assertThat(elsewhere.get()).isFalse();
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.PinnedTables;
 import io.silkkv.engine.api.Probe;
+import io.silkkv.engine.api.RangeEstimate;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
@@ -543,6 +544,11 @@ public final class LsmEngine implements StorageEngine {
   @Override
   public List<Slice> keysBySize(Slice start, Slice end, int count) {
     return state.keysBySize(start, end, count);
+  }
+
+  @Override
+  public RangeEstimate estimate(Slice start, Slice end, int cuts) {
+    return state.estimate(start, end, cuts);
   }
 
   @Override

@@ -72,6 +72,19 @@ class EngineRangeSizeTest {
   }
 
   @Test
+  void anEstimateCountsTheKeysOfTablesAndOfTheMemtable() {
+    put(0, 2000, 200);
+    fixture.rotate("");
+    put(2000, 3000, 200);
+
+    var estimate = fixture.engine.estimate(key(1000), key(2500), 2);
+    assertThat(estimate.keys()).isCloseTo(1500, withinPercentage(10));
+    assertThat(estimate.bytes()).isCloseTo(1500 * 205, withinPercentage(15));
+    assertThat(estimate.cuts()).hasSize(2).isSorted();
+    assertThat(fixture.engine.estimate(key(4000), END, 2).keys()).isZero();
+  }
+
+  @Test
   void keysFollowBytesThroughTablesAndTheMemtable() {
     put(0, 3000, 100);
     fixture.rotate("");

@@ -281,6 +281,16 @@ public interface StorageEngine extends AutoCloseable {
     return List.of();
   }
 
+  /**
+   * About what {@code [start, end)} holds, for a client. Reads only memtables and index blocks, and
+   * does not wait for the I/O scheduler.
+   *
+   * @param cuts how many {@link #keysBySize} are wanted
+   */
+  default RangeEstimate estimate(Slice start, Slice end, int cuts) {
+    return new RangeEstimate(0, 0, List.of());
+  }
+
   /** Statistics of this moment. */
   EngineStats stats();
 

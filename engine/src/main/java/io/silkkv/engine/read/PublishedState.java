@@ -5,6 +5,7 @@ import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Probe;
+import io.silkkv.engine.api.RangeEstimate;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.io.IoClass;
@@ -139,18 +140,23 @@ public final class PublishedState {
 
   /** The estimated size of {@code [start, end)}. */
   public long bytesIn(Slice start, Slice end) {
-    return estimate(start, end, RangeSizeEstimator::bytes);
+    return estimate(state -> RangeSizeEstimator.ofStorage(state, start, end).bytes());
   }
 
   /** Keys that cut {@code [start, end)} into parts of about equal size. */
   public List<Slice> keysBySize(Slice start, Slice end, int count) {
-    return estimate(start, end, estimate -> estimate.keys(count));
+    return estimate(state -> RangeSizeEstimator.ofStorage(state, start, end).keys(count));
   }
 
-  private <T> T estimate(Slice start, Slice end, Function<RangeSizeEstimator, T> question) {
+  /** The keys and the uncompressed bytes of {@code [start, end)}. */
+  public RangeEstimate estimate(Slice start, Slice end, int cuts) {
+    return estimate(state -> RangeSizeEstimator.ofContent(state, start, end).content(cuts));
+  }
+
+  private <T> T estimate(Function<ReadState, T> question) {
     ReadState state = acquire();
     try {
-      return question.apply(new RangeSizeEstimator(state, start, end));
+      return question.apply(state);
     } finally {
       state.release();
     }

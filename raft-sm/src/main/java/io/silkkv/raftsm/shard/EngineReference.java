@@ -7,6 +7,7 @@ import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.PinnedTables;
 import io.silkkv.engine.api.Probe;
+import io.silkkv.engine.api.RangeEstimate;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
@@ -204,6 +205,11 @@ final class EngineReference implements StorageEngine {
   @Override
   public List<Slice> keysBySize(Slice start, Slice end, int count) {
     return ask(engine -> engine.keysBySize(start, end, count));
+  }
+
+  @Override
+  public RangeEstimate estimate(Slice start, Slice end, int cuts) {
+    return ask(engine -> engine.estimate(start, end, cuts));
   }
 
   @Override

@@ -262,7 +262,7 @@ public final class SimulatedCluster {
                 channel.authority() + " " + method.getBareMethodName() + ": " + error.getReason());
             world.show("  " + error.getMessage());
             if (error.getReason() == Reason.DATA_CORRUPT
-                && nodes.stream().noneMatch(SimulatedNode::hasRotted)) {
+                && nodes.stream().noneMatch(SimulatedNode::mayMeetDamage)) {
               world.found("a call ended with " + error.getMessage());
             }
             failed.accept(error);

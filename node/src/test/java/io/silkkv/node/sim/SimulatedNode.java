@@ -95,6 +95,7 @@ final class SimulatedNode {
   private boolean exited;
 
   private boolean rotted;
+  private boolean volumeFailed;
 
   /** Whether the present process has met an I/O error, after which it may stop itself. */
   private boolean diskFailed;
@@ -216,6 +217,7 @@ final class SimulatedNode {
 
   /** A volume takes no change for a time, or until the process ends. */
   void failVolume(Path volume, Duration time) {
+    volumeFailed = true;
     long end = world.now() + time.toNanos();
     failWhen(
         call -> world.now() < end && call.operation().mutates() && call.path().startsWith(volume));
@@ -274,6 +276,11 @@ final class SimulatedNode {
 
   boolean hasRotted() {
     return rotted;
+  }
+
+  /** A table on a dead volume is damaged like one that has rotted. */
+  boolean mayMeetDamage() {
+    return rotted || volumeFailed;
   }
 
   /** A file that still waits for its repair, whether the node knows that or not. */

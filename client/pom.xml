@@ -24,6 +24,10 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
     <!-- Metrics only where the application has Micrometer. -->
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -134,28 +134,29 @@ export class Messages {
    * @param {string} typeName
    */
   check(name, value, typeName) {
-    return this.#message(name, value, this.#find(typeName));
+    return this.#message(name, value, [this.#find(typeName, [])]);
   }
 
   /**
    * @param {string} typeName
-   * @param {Message} [within]
+   * @param {Message[]} within the messages around it, the nearest first
    * @returns {Message}
    */
   #find(typeName, within) {
     const [outer, inner] = typeName.split('.');
-    const found = within?.nestedType.find(({ name }) => name === outer) ?? this.#definitions[outer]?.type;
+    const found = within.flatMap((each) => each.nestedType).find(({ name }) => name === outer) ?? this.#definitions[outer]?.type;
     if (!found) throw new Error(`the proto files have no message ${typeName}`);
-    return inner === undefined ? found : this.#find(inner, found);
+    return inner === undefined ? found : this.#find(inner, [found]);
   }
 
   /**
    * @param {string} name
    * @param {unknown} value
-   * @param {Message} type
+   * @param {Message[]} types its own, and those of the messages around it
    * @returns {Record<string, unknown>}
    */
-  #message(name, value, type) {
+  #message(name, value, types) {
+    const [type] = types;
     const given = options(name, value, type.field.map((field) => field.name));
     const fields = type.field.filter((field) => given[field.name] !== undefined);
     // Of several kinds, a node would see only the last. The definitions do not tell which fields a oneof has.
@@ -164,7 +165,7 @@ export class Messages {
       throw new TypeError(`${name} has ${kinds.join(' and ')}: give each its own ${type.name}`);
     }
     return Object.fromEntries(fields.map((field) => {
-      const check = (/** @type {string} */ path, /** @type {unknown} */ each) => this.#field(path, each, field, type);
+      const check = (/** @type {string} */ path, /** @type {unknown} */ each) => this.#field(path, each, field, types);
       const path = `${name}.${field.name}`;
       return [field.name, field.label === 'LABEL_REPEATED' ? list(path, given[field.name], check) : check(path, given[field.name])];
     }));
@@ -174,7 +175,7 @@ export class Messages {
    * @param {string} name
    * @param {unknown} value
    * @param {Field} field
-   * @param {Message} within
+   * @param {Message[]} within
    * @returns {unknown}
    */
   #field(name, value, { type, typeName }, within) {
@@ -182,7 +183,7 @@ export class Messages {
     if (width) return `${integer(name, value, { bits: Number(width[2]), signed: width[1] !== 'U' })}`;
     if (type === 'TYPE_BOOL') return flag(name, value);
     if (type === 'TYPE_BYTES') return binary(name, revived(value));
-    if (type === 'TYPE_MESSAGE') return this.#message(name, value, this.#find(typeName, within));
+    if (type === 'TYPE_MESSAGE') return this.#message(name, value, [this.#find(typeName, within), ...within]);
     if (typeof value !== 'string') throw wrongType(name, value, 'a string');
     return value;
   }

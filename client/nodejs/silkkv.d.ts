@@ -47,7 +47,7 @@ export interface CommitResult {
   failedCondition?: number;
   /** For each change, the version of its key afterwards; '0' for an absent key, and for a prefix. */
   versions: Version[];
-  /** The sum of each increment. */
+  /** The sum of each increment, unless the batch is `withoutCounters`. */
   counters: bigint[];
 }
 
@@ -85,6 +85,7 @@ export interface WriteRequest {
   conditions?: readonly Condition[];
   mutations?: readonly Mutation[];
   skipVersions?: boolean;
+  skipCounters?: boolean;
 }
 
 export type Condition = { key: Bytes } & (
@@ -101,7 +102,22 @@ export type Mutation =
   | { delete: { key: Bytes } }
   | { deleteRange: { start?: Bytes; end?: Bytes; fromFirst?: boolean; toLast?: boolean } }
   | { touch: { key: Bytes; ttlMillis: Integer } }
-  | { increment: { key: Bytes; delta: Integer; ttlMillis?: Integer } };
+  | { increment: Increment }
+  | { boundedIncrement: { increment: Increment } & Bound }
+  | { max: { key: Bytes; value: Integer } }
+  | { min: { key: Bytes; value: Integer } };
+
+export interface Increment {
+  key: Bytes;
+  delta: Integer;
+  ttlMillis?: Integer;
+}
+
+/** The sums that an increment may leave. */
+export interface Bound {
+  atLeast?: Integer;
+  atMost?: Integer;
+}
 
 export interface WriteResponse {
   applied: boolean;
@@ -138,11 +154,20 @@ export class Batch {
   touch(key: Bytes, ttlMillis: Integer): this;
   /** The delta defaults to 1. An absent key counts as 0, and only such a key gets the TTL. */
   increment(key: Bytes, delta?: Integer, ttlMillis?: Integer): this;
+  /** If the sum is outside of the bound, the commit fails with the `reason` BOUND_EXCEEDED and the `key`. */
+  boundedIncrement(key: Bytes, delta: Integer, bound: Bound): this;
+  /** Keeps the larger of the key's number and the value. An absent key gets the value. */
+  max(key: Bytes, value: Integer): this;
+  /** Keeps the smaller. */
+  min(key: Bytes, value: Integer): this;
+  /** The result has no counters. Commits that increment the same keys then do not wait for each other. */
+  withoutCounters(): this;
 }
 
 /**
  * A connection to a cluster. A call with a bad argument fails with a TypeError or a RangeError, and
- * changes nothing. A node's refusal has gRPC's `code`, or for a watch the `reason` of error.proto.
+ * changes nothing. A node's refusal has the `reason` of error.proto, unless it ends a scan, and
+ * gRPC's `code`, unless it ends a watch.
  * After any other error a write may have been applied, but not twice.
  */
 export class SilkKv implements Disposable {

@@ -18,6 +18,14 @@ export const { v1 } = grpc.loadPackageDefinition(
 
 const messages = new Messages(v1);
 
+// As much of google.rpc.Status as leads to the ErrorDetail of a refusal.
+const { Status } = protoLoader.fromJSON({
+  nested: {
+    Status: { fields: { details: { id: 3, type: 'Any', rule: 'repeated' } } },
+    Any: { fields: { value: { id: 2, type: 'bytes' } } },
+  },
+}, { arrays: true });
+
 const ATTEMPT_MILLIS = 2_000;
 const SILENCE_MILLIS = 5_000;
 const RETRIED_CODES = new Set([
@@ -32,6 +40,7 @@ export const bytes = (text) => binary('text', text);
 // A node checks that a TTL is from 1 ms to 100 years.
 const ttl = (millis) => `${integer('ttlMillis', millis)}`;
 const pair = (key, value) => ({ key: binary('key', key), value: binary('value', value) });
+const extreme = (key, value) => ({ key: binary('key', key), value: `${integer('value', value)}` });
 
 /** The request that a batch is now. Later calls of the batch do not change it. */
 let requestOf;
@@ -39,11 +48,12 @@ let requestOf;
 export class Batch {
   #conditions = [];
   #mutations = [];
+  #skipCounters = false;
 
   static {
     requestOf = (batch) => {
       if (!(batch instanceof Batch)) throw wrongType('batch', batch, 'a Batch');
-      return { conditions: [...batch.#conditions], mutations: [...batch.#mutations] };
+      return { conditions: [...batch.#conditions], mutations: [...batch.#mutations], skipCounters: batch.#skipCounters };
     };
   }
 
@@ -102,6 +112,31 @@ export class Batch {
     noMore('increment(key, delta, ttlMillis)', extra);
     const increment = { key: binary('key', key), delta: `${integer('delta', delta)}` };
     return this.#change({ increment: ttlMillis === undefined ? increment : { ...increment, ttlMillis: ttl(ttlMillis) } });
+  }
+
+  boundedIncrement(key, delta, bound, ...extra) {
+    noMore('boundedIncrement(key, delta, bound)', extra);
+    const increment = { key: binary('key', key), delta: `${integer('delta', delta)}` };
+    const limits = Object.entries(options('boundedIncrement', bound, ['atLeast', 'atMost']))
+      .map(([name, limit]) => [name, `${integer(name, limit)}`]);
+    if (limits.length === 0) throw new TypeError('boundedIncrement needs a bound: give atLeast or atMost');
+    return this.#change({ boundedIncrement: { increment, ...Object.fromEntries(limits) } });
+  }
+
+  max(key, value, ...extra) {
+    noMore('max(key, value)', extra);
+    return this.#change({ max: extreme(key, value) });
+  }
+
+  min(key, value, ...extra) {
+    noMore('min(key, value)', extra);
+    return this.#change({ min: extreme(key, value) });
+  }
+
+  withoutCounters(...extra) {
+    noMore('withoutCounters()', extra);
+    this.#skipCounters = true;
+    return this;
   }
 
   #require(key, condition) {
@@ -217,7 +252,7 @@ export class SilkKv {
 
   async write(request, ...extra) {
     noMore('write(request)', extra);
-    const own = options('write', request, ['conditions', 'mutations', 'skipVersions']);
+    const own = options('write', request, ['conditions', 'mutations', 'skipVersions', 'skipCounters']);
     return this.#write(messages.check('request', own, 'WriteRequest'));
   }
 
@@ -302,7 +337,7 @@ export class SilkKv {
           this.#nodes[node].kv[method](request, { deadline: Date.now() + ATTEMPT_MILLIS },
             (error, response) => (error ? reject(error) : resolve(response))));
       } catch (error) {
-        if (!isRetried(error)) throw error;
+        if (!isRetried(error)) throw explained(error);
         this.#leave(node);
         await retry.pause(error);
       }
@@ -414,6 +449,15 @@ function endOfPrefix(prefix) {
 
 const entryOf = ({ key, value, version, millisLeft }) =>
   ({ key, value, version, ...(millisLeft === '0' ? {} : { ttlMillis: Number(millisLeft) }) });
+
+/** A refusal with its reason, and for a bound with its key. */
+function explained(error) {
+  const [status] = error.metadata?.get('grpc-status-details-bin') ?? [];
+  const [detail] = status ? Status.deserialize(status).details : [];
+  if (!detail) return error;
+  const { reason, key } = v1.ErrorDetail.deserialize(detail.value);
+  return Object.assign(error, { reason }, key.length > 0 && { key });
+}
 
 // gRPC has one code for a busy node and for a message that is too large.
 const isRetried = (error) => RETRIED_CODES.has(grpc.status[error.code]) && !/exceeds maximum size/.test(error.details);

@@ -152,6 +152,17 @@ test('a commit applies all or nothing, across shards', async () => {
   assert.equal(await kv.get('c/1'), undefined);
 });
 
+test('concurrent commits keep a quota, and a refusal names it', async () => {
+  const create = (i) => kv.commit(
+    new Batch().boundedIncrement('quota', 1, { atMost: 5 }).increment('z/made').max('z/max', i).min('z/min', i).withoutCounters());
+  const refusals = (await Promise.allSettled(Array.from({ length: 12 }, () => create(7)))).flatMap((each) => each.reason ?? []);
+
+  assert.deepEqual(refusals.map(({ reason, key }) => `${reason} ${key}`), Array(7).fill('BOUND_EXCEEDED quota'));
+  assert.deepEqual((await Promise.all(['quota', 'z/made', 'z/max', 'z/min'].map((key) => kv.get(key)))).map(String), ['5', '5', '7', '7']);
+  await kv.write({ mutations: [{ boundedIncrement: { increment: { key: 'quota', delta: -1 }, atLeast: 0 } }], skipCounters: true });
+  assert.equal(`${await kv.get('quota')}`, '4');
+});
+
 test('a scan stays in its range, and passes a broken link', async (t) => {
   const keys = Array.from({ length: 10 }, (_, i) => `s/${i}`);
   for (const key of ['s', ...keys, 's0']) await kv.put(key, 'v'.repeat(300_000));

@@ -82,6 +82,7 @@ test('a number is whole and exact', async () => {
       () => kv.put('k', 'v', slip), () => kv.touch('k', slip), () => kv.increment('k', slip), () => kv.increment('k', 1, slip),
       () => new Batch().ifVersion('k', slip), () => first(kv.scan({ limit: slip })),
       () => kv.write({ mutations: [{ increment: { key: 'k', delta: slip } }] }),
+      () => new Batch().boundedIncrement('k', 1, { atMost: slip }), () => new Batch().max('k', slip), () => new Batch().min('k', slip),
     ]);
   }
   await refused([
@@ -202,7 +203,8 @@ test('the declarations have the methods of the classes', () => {
   const ofClient: Record<keyof SilkKv & string, 1> =
     { get: 1, entry: 1, put: 1, delete: 1, touch: 1, increment: 1, commit: 1, write: 1, transact: 1, scan: 1, watch: 1, close: 1 };
   const ofBatch: Record<keyof Batch, 1> =
-    { ifVersion: 1, ifValue: 1, ifAbsent: 1, ifPresent: 1, put: 1, putKeepingTtl: 1, delete: 1, deletePrefix: 1, touch: 1, increment: 1 };
+    { ifVersion: 1, ifValue: 1, ifAbsent: 1, ifPresent: 1, put: 1, putKeepingTtl: 1, delete: 1, deletePrefix: 1, touch: 1, increment: 1,
+      boundedIncrement: 1, max: 1, min: 1, withoutCounters: 1 };
   for (const [{ prototype }, declared] of [[SilkKv, ofClient], [Batch, ofBatch]] as const) {
     assert.deepEqual(Object.getOwnPropertyNames(prototype).sort(), ['constructor', ...Object.keys(declared)].sort());
   }

@@ -64,6 +64,11 @@ public final class AsyncKvClient {
     return batchGet(Requests.utf8(keys));
   }
 
+  /** See {@link #batchGet(List)}. */
+  public CompletableFuture<List<Optional<KvEntry>>> batchGet(Key... keys) {
+    return batchGet(Requests.bytes(keys));
+  }
+
   /** See {@link KvClient#batchGet(List)}. */
   public CompletableFuture<List<Optional<KvEntry>>> batchGet(List<byte[]> keys) {
     return keys.isEmpty()
@@ -101,6 +106,16 @@ public final class AsyncKvClient {
     return put(utf8(key), utf8(value), ttl);
   }
 
+  /** See {@link #put(byte[], byte[], Duration)}. */
+  public CompletableFuture<Long> put(Key key, byte[] value, Duration ttl) {
+    return put(key.bytes(), value, ttl);
+  }
+
+  /** See {@link #put(byte[], byte[], Duration)}. The value is UTF-8. */
+  public CompletableFuture<Long> put(Key key, String value, Duration ttl) {
+    return put(key.bytes(), utf8(value), ttl);
+  }
+
   /** See {@link KvClient#touch(byte[], Duration)}. */
   public CompletableFuture<Boolean> touch(byte[] key, Duration ttl) {
     return submit(() -> Requests.touch(key, ttl, deadline()));
@@ -109,6 +124,11 @@ public final class AsyncKvClient {
   /** See {@link KvClient#touch(byte[], Duration)}. */
   public CompletableFuture<Boolean> touch(String key, Duration ttl) {
     return touch(utf8(key), ttl);
+  }
+
+  /** See {@link #touch(byte[], Duration)}. */
+  public CompletableFuture<Boolean> touch(Key key, Duration ttl) {
+    return touch(key.bytes(), ttl);
   }
 
   /** See {@link KvClient#increment(byte[], long)}. */
@@ -121,6 +141,11 @@ public final class AsyncKvClient {
     return increment(utf8(key), delta);
   }
 
+  /** See {@link #increment(byte[], long)}. */
+  public CompletableFuture<Long> increment(Key key, long delta) {
+    return increment(key.bytes(), delta);
+  }
+
   /** See {@link KvClient#increment(byte[], long, Duration)}. */
   public CompletableFuture<Long> increment(byte[] key, long delta, Duration ttlIfNew) {
     return submit(
@@ -130,6 +155,11 @@ public final class AsyncKvClient {
   /** See {@link KvClient#increment(byte[], long, Duration)}. */
   public CompletableFuture<Long> increment(String key, long delta, Duration ttlIfNew) {
     return increment(utf8(key), delta, ttlIfNew);
+  }
+
+  /** See {@link #increment(byte[], long, Duration)}. */
+  public CompletableFuture<Long> increment(Key key, long delta, Duration ttlIfNew) {
+    return increment(key.bytes(), delta, ttlIfNew);
   }
 
   /** See {@link KvClient#delete(byte[])}. */
@@ -158,6 +188,11 @@ public final class AsyncKvClient {
     return deleteRange(utf8(start), utf8(end));
   }
 
+  /** See {@link #deleteRange(byte[], byte[])}. */
+  public CompletableFuture<Void> deleteRange(Key start, Key end) {
+    return deleteRange(start.bytes(), end.bytes());
+  }
+
   /** See {@link KvClient#deletePrefix(byte[])}. */
   public CompletableFuture<Void> deletePrefix(byte[] prefix) {
     return submit(() -> Requests.deletePrefix(prefix, deadline(), deadlineNanos))
@@ -167,6 +202,11 @@ public final class AsyncKvClient {
   /** See {@link KvClient#deletePrefix(byte[])}. */
   public CompletableFuture<Void> deletePrefix(String prefix) {
     return deletePrefix(utf8(prefix));
+  }
+
+  /** See {@link #deletePrefix(byte[])}. */
+  public CompletableFuture<Void> deletePrefix(Key prefix) {
+    return deletePrefix(prefix.bytes());
   }
 
   /** See {@link KvClient#deleteFrom(byte[])}. */
@@ -180,6 +220,11 @@ public final class AsyncKvClient {
     return deleteFrom(utf8(start));
   }
 
+  /** See {@link #deleteFrom(byte[])}. */
+  public CompletableFuture<Void> deleteFrom(Key start) {
+    return deleteFrom(start.bytes());
+  }
+
   /** See {@link KvClient#deleteBefore(byte[])}. */
   public CompletableFuture<Void> deleteBefore(byte[] end) {
     return submit(() -> Requests.deleteBefore(end, deadline(), deadlineNanos))
@@ -189,6 +234,11 @@ public final class AsyncKvClient {
   /** See {@link KvClient#deleteBefore(byte[])}. */
   public CompletableFuture<Void> deleteBefore(String end) {
     return deleteBefore(utf8(end));
+  }
+
+  /** See {@link #deleteBefore(byte[])}. */
+  public CompletableFuture<Void> deleteBefore(Key end) {
+    return deleteBefore(end.bytes());
   }
 
   /** See {@link KvClient#deleteAll}. */
@@ -211,6 +261,11 @@ public final class AsyncKvClient {
     return snapshotGet(Requests.utf8(keys));
   }
 
+  /** See {@link #snapshotGet(List)}. */
+  public CompletableFuture<List<Optional<KvEntry>>> snapshotGet(Key... keys) {
+    return snapshotGet(Requests.bytes(keys));
+  }
+
   /** See {@link KvClient#snapshotGet(List)}. */
   public CompletableFuture<List<Optional<KvEntry>>> snapshotGet(List<byte[]> keys) {
     return keys.isEmpty()
@@ -224,7 +279,8 @@ public final class AsyncKvClient {
    */
   public <T> CompletableFuture<T> transact(
       Function<KvTransaction, ? extends CompletionStage<T>> function) {
-    return new TransactCall.Async<>(core, deadlineNanos, function).start();
+    return new ViewCall.Async<>(core, "transact", deadlineNanos, KvTransaction::new, function)
+        .start();
   }
 
   /**
@@ -232,7 +288,18 @@ public final class AsyncKvClient {
    * begins on the caller's thread, so read with {@link KvView#getAsync} and its like.
    */
   public <T> CompletableFuture<T> read(Function<KvView, ? extends CompletionStage<T>> function) {
-    return new ViewCall.Async<>(core, deadlineNanos, function).start();
+    return new ViewCall.Async<>(core, "read", deadlineNanos, KvView::new, function).start();
+  }
+
+  /** See {@link KvClient#snapshot(List)}. */
+  public CompletableFuture<KvSnapshot> snapshot(List<ScanOptions> ranges) {
+    ViewRun run = new ViewRun(core, deadlineNanos, null);
+    return Waiting.attempt(() -> KvSnapshot.open(run, ranges, Waiting.ASYNC));
+  }
+
+  /** See {@link KvClient#estimate}. */
+  public CompletableFuture<KvEstimate> estimate(ScanOptions range) {
+    return submit(() -> Requests.estimate(range, deadline()));
   }
 
   /**

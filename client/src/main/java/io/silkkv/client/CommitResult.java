@@ -35,6 +35,11 @@ public record CommitResult(
     return version(key.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** See {@link #version(byte[])}. */
+  public long version(Key key) {
+    return version(key.bytes());
+  }
+
   static CommitResult of(WriteResult write) {
     return new CommitResult(
         write.applied(), write.failedCondition(), write.foundVersion(), write.counters());

@@ -51,7 +51,7 @@ public enum ErrorReason {
   UNAUTHENTICATED,
   /** The user lacks a permission. */
   PERMISSION_DENIED,
-  /** An increment found a value that is no 64-bit decimal number. */
+  /** An increment, max or min found a value that is no 64-bit decimal number. */
   NOT_A_NUMBER,
   /** The result of an increment does not fit 64 bits. */
   COUNTER_OVERFLOW,
@@ -64,5 +64,7 @@ public enum ErrorReason {
   /** A transaction no longer had its lock. */
   LOCK_LOST,
   /** A role of the user had used up its calls or bytes per second. */
-  RATE_LIMITED
+  RATE_LIMITED,
+  /** An increment would have taken its key beyond its bound. */
+  BOUND_EXCEEDED
 }

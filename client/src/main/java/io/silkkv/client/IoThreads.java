@@ -101,10 +101,11 @@ final class IoThreads {
 
   /** Who sends a call that may go now. */
   private IoThread senderOf(Operation<?> operation) {
-    // A scan's snapshot belongs to its connection, and large writes share one window.
+    // A snapshot belongs to its connection, and large writes share one window.
     if (options.threads().count() < 2
         || !operation.isMovable()
         || operation instanceof ScanPageOperation
+        || (operation instanceof OpenViewOperation<?> view && view.isSnapshot())
         || operation.weight() >= Limits.ALONE_BYTES) {
       return main;
     }

@@ -28,12 +28,14 @@ final class JoinedWrites {
   /** Whether a write makes exactly one change to one key, or is a touch of a present key. */
   static boolean suits(WriteOperation<?> write) {
     WriteRequest request = write.request();
-    if (write.isAwaited() || request.getMutationsCount() != 1) {
+    if (write.isAwaited() || request.getMutationsCount() != 1 || request.getSkipCounters()) {
       return false;
     }
     Mutation change = request.getMutations(0);
     if (!change.hasTouch()) {
-      return request.getConditionsCount() == 0 && !change.hasDeleteRange();
+      return request.getConditionsCount() == 0
+          && !change.hasDeleteRange()
+          && !change.hasBoundedIncrement();
     }
     return request.getConditionsCount() == 1
         && request.getConditions(0).hasPresent()

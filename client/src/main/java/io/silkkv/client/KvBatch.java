@@ -1,6 +1,8 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.Arithmetic;
+import io.silkkv.router.Arithmetic.Operator;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.Mutation;
@@ -66,6 +68,16 @@ public final class KvBatch {
     return put(utf8(key), utf8(value), ttl);
   }
 
+  /** See {@link #put(byte[], byte[], Duration)}. */
+  public KvBatch put(Key key, byte[] value, Duration ttl) {
+    return put(key.bytes(), value, ttl);
+  }
+
+  /** See {@link #put(byte[], byte[], Duration)}. The value is UTF-8. */
+  public KvBatch put(Key key, String value, Duration ttl) {
+    return put(key.bytes(), utf8(value), ttl);
+  }
+
   /** Sets the value of a key, which keeps its TTL. An absent or expired key gets none. */
   public KvBatch putKeepingTtl(byte[] key, byte[] value) {
     request.addMutations(
@@ -77,6 +89,16 @@ public final class KvBatch {
   /** Sets the value of a key, which keeps its TTL, both as UTF-8. */
   public KvBatch putKeepingTtl(String key, String value) {
     return putKeepingTtl(utf8(key), utf8(value));
+  }
+
+  /** See {@link #putKeepingTtl(byte[], byte[])}. */
+  public KvBatch putKeepingTtl(Key key, byte[] value) {
+    return putKeepingTtl(key.bytes(), value);
+  }
+
+  /** See {@link #putKeepingTtl(byte[], byte[])}. The value is UTF-8. */
+  public KvBatch putKeepingTtl(Key key, String value) {
+    return putKeepingTtl(key.bytes(), utf8(value));
   }
 
   /** Gives a key a new TTL; nothing when it is absent. A batch touches up to 4 MiB of values. */
@@ -92,9 +114,15 @@ public final class KvBatch {
     return touch(utf8(key), ttl);
   }
 
+  /** See {@link #touch(byte[], Duration)}. */
+  public KvBatch touch(Key key, Duration ttl) {
+    return touch(key.bytes(), ttl);
+  }
+
   /**
    * Adds to a counter; see {@link KvClient#increment(byte[], long)}. If it fails, the batch does. A
-   * batch has up to 64; {@link WriteResult#counters} has their results.
+   * batch increments up to 64 keys; {@link WriteResult#counters} has the results. See also {@link
+   * #withoutCounters}.
    */
   public KvBatch increment(byte[] key, long delta) {
     return increment(Mutation.Increment.newBuilder().setKey(copy(key)).setDelta(delta));
@@ -103,6 +131,11 @@ public final class KvBatch {
   /** Adds to a counter whose key is given as UTF-8. */
   public KvBatch increment(String key, long delta) {
     return increment(utf8(key), delta);
+  }
+
+  /** See {@link #increment(byte[], long)}. */
+  public KvBatch increment(Key key, long delta) {
+    return increment(key.bytes(), delta);
   }
 
   /** Adds to a counter, which gets a TTL if this creates it. */
@@ -117,6 +150,68 @@ public final class KvBatch {
   /** Adds to a counter whose key is given as UTF-8, and which gets a TTL if this creates it. */
   public KvBatch increment(String key, long delta, Duration ttlIfNew) {
     return increment(utf8(key), delta, ttlIfNew);
+  }
+
+  /** See {@link #increment(byte[], long, Duration)}. */
+  public KvBatch increment(Key key, long delta, Duration ttlIfNew) {
+    return increment(key.bytes(), delta, ttlIfNew);
+  }
+
+  /** Adds to a counter, unless the sum is outside of a bound. Then the batch fails. */
+  public KvBatch increment(byte[] key, long delta, Bound bound) {
+    return calculate(key, new Arithmetic(Operator.ADD, delta, bound.least(), bound.most()));
+  }
+
+  /** Adds to a counter whose key is given as UTF-8, within a bound. */
+  public KvBatch increment(String key, long delta, Bound bound) {
+    return increment(utf8(key), delta, bound);
+  }
+
+  /** See {@link #increment(byte[], long, Bound)}. */
+  public KvBatch increment(Key key, long delta, Bound bound) {
+    return increment(key.bytes(), delta, bound);
+  }
+
+  /**
+   * Raises the decimal number in a key to a value, unless it is larger. An absent key gets the
+   * value, and a present one keeps its TTL. Such changes of a key do not wait for each other.
+   */
+  public KvBatch max(byte[] key, long value) {
+    return calculate(key, new Arithmetic(Operator.MAX, value));
+  }
+
+  /** Raises the number in a key, given as UTF-8. */
+  public KvBatch max(String key, long value) {
+    return max(utf8(key), value);
+  }
+
+  /** See {@link #max(byte[], long)}. */
+  public KvBatch max(Key key, long value) {
+    return max(key.bytes(), value);
+  }
+
+  /** Like {@link #max(byte[], long)}, but keeps the smaller number. */
+  public KvBatch min(byte[] key, long value) {
+    return calculate(key, new Arithmetic(Operator.MIN, value));
+  }
+
+  /** Lowers the number in a key, given as UTF-8. */
+  public KvBatch min(String key, long value) {
+    return min(utf8(key), value);
+  }
+
+  /** See {@link #min(byte[], long)}. */
+  public KvBatch min(Key key, long value) {
+    return min(key.bytes(), value);
+  }
+
+  private KvBatch calculate(byte[] key, Arithmetic change) {
+    return add(change.on(Mutation.Increment.newBuilder().setKey(copy(key)).build()));
+  }
+
+  KvBatch add(Mutation change) {
+    request.addMutations(change);
+    return this;
   }
 
   private KvBatch increment(Mutation.Increment.Builder increment) {
@@ -158,6 +253,11 @@ public final class KvBatch {
     return deleteRange(utf8(start), utf8(end));
   }
 
+  /** See {@link #deleteRange(byte[], byte[])}. */
+  public KvBatch deleteRange(Key start, Key end) {
+    return deleteRange(start.bytes(), end.bytes());
+  }
+
   /**
    * @param start empty for no bound
    * @param end null for no bound
@@ -189,6 +289,11 @@ public final class KvBatch {
     return deletePrefix(utf8(prefix));
   }
 
+  /** See {@link #deletePrefix(byte[])}. */
+  public KvBatch deletePrefix(Key prefix) {
+    return deletePrefix(prefix.bytes());
+  }
+
   /** Only if the key is absent. */
   public KvBatch ifAbsent(byte[] key) {
     return condition(Condition.newBuilder().setKey(copy(key)).setAbsent(true));
@@ -197,6 +302,11 @@ public final class KvBatch {
   /** Only if the key, given as UTF-8, is absent. */
   public KvBatch ifAbsent(String key) {
     return ifAbsent(utf8(key));
+  }
+
+  /** See {@link #ifAbsent(byte[])}. */
+  public KvBatch ifAbsent(Key key) {
+    return ifAbsent(key.bytes());
   }
 
   /** Only if the key is present. */
@@ -209,6 +319,11 @@ public final class KvBatch {
     return ifPresent(utf8(key));
   }
 
+  /** See {@link #ifPresent(byte[])}. */
+  public KvBatch ifPresent(Key key) {
+    return ifPresent(key.bytes());
+  }
+
   /** Only if the key has this version. Versions start at 1; as in etcd, an absent key has 0. */
   public KvBatch ifVersion(byte[] key, long version) {
     return condition(Condition.newBuilder().setKey(copy(key)).setVersionEquals(version));
@@ -219,6 +334,11 @@ public final class KvBatch {
     return ifVersion(utf8(key), version);
   }
 
+  /** See {@link #ifVersion(byte[], long)}. */
+  public KvBatch ifVersion(Key key, long version) {
+    return ifVersion(key.bytes(), version);
+  }
+
   /** Only if the key is present with this value. */
   public KvBatch ifValue(byte[] key, byte[] value) {
     return condition(Condition.newBuilder().setKey(copy(key)).setValueEquals(copy(value)));
@@ -227,6 +347,16 @@ public final class KvBatch {
   /** Only if the key is present with this value, both as UTF-8. */
   public KvBatch ifValue(String key, String value) {
     return ifValue(utf8(key), utf8(value));
+  }
+
+  /** See {@link #ifValue(byte[], byte[])}. */
+  public KvBatch ifValue(Key key, byte[] value) {
+    return ifValue(key.bytes(), value);
+  }
+
+  /** See {@link #ifValue(byte[], byte[])}. The value is UTF-8. */
+  public KvBatch ifValue(Key key, String value) {
+    return ifValue(key.bytes(), utf8(value));
   }
 
   /** Only if nobody else has taken the lock since, and it has neither expired nor been released. */
@@ -249,6 +379,15 @@ public final class KvBatch {
    */
   public KvBatch withoutVersions() {
     request.setSkipVersions(true);
+    return this;
+  }
+
+  /**
+   * The result need not have the counters. Batches that increment the same keys then do not wait
+   * for each other, in any number of shards, and a batch may increment any number of keys.
+   */
+  public KvBatch withoutCounters() {
+    request.setSkipCounters(true);
     return this;
   }
 

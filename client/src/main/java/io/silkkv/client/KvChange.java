@@ -105,6 +105,11 @@ public abstract sealed class KvChange {
     public boolean contains(byte[] other) {
       return Arrays.compareUnsigned(key(), other) <= 0 && Arrays.compareUnsigned(other, end) < 0;
     }
+
+    /** See {@link #contains(byte[])}. */
+    public boolean contains(Key other) {
+      return contains(other.bytes());
+    }
   }
 
   /** All keys of a range were deleted. */

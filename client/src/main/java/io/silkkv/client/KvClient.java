@@ -100,6 +100,11 @@ public final class KvClient implements AutoCloseable {
     return batchGet(Requests.utf8(keys));
   }
 
+  /** See {@link #batchGet(List)}. */
+  public List<Optional<KvEntry>> batchGet(Key... keys) {
+    return batchGet(Requests.bytes(keys));
+  }
+
   /**
    * Sets the value of a key.
    *
@@ -139,6 +144,16 @@ public final class KvClient implements AutoCloseable {
     return put(utf8(key), utf8(value), ttl);
   }
 
+  /** See {@link #put(byte[], byte[], Duration)}. */
+  public long put(Key key, byte[] value, Duration ttl) {
+    return put(key.bytes(), value, ttl);
+  }
+
+  /** See {@link #put(byte[], byte[], Duration)}. The value is UTF-8. */
+  public long put(Key key, String value, Duration ttl) {
+    return put(key.bytes(), utf8(value), ttl);
+  }
+
   /**
    * Gives a key a new TTL, which counts from now, and a new version.
    *
@@ -151,6 +166,11 @@ public final class KvClient implements AutoCloseable {
   /** Gives a key a new TTL. */
   public boolean touch(String key, Duration ttl) {
     return touch(utf8(key), ttl);
+  }
+
+  /** See {@link #touch(byte[], Duration)}. */
+  public boolean touch(Key key, Duration ttl) {
+    return touch(key.bytes(), ttl);
   }
 
   /**
@@ -170,6 +190,11 @@ public final class KvClient implements AutoCloseable {
     return increment(utf8(key), delta);
   }
 
+  /** See {@link #increment(byte[], long)}. */
+  public long increment(Key key, long delta) {
+    return increment(key.bytes(), delta);
+  }
+
   /**
    * Like {@link #increment(byte[], long)}, but a counter that this creates gets a TTL: the window
    * of a rate limit.
@@ -181,6 +206,11 @@ public final class KvClient implements AutoCloseable {
   /** Adds to a counter, which gets a TTL if this creates it. */
   public long increment(String key, long delta, Duration ttlIfNew) {
     return increment(utf8(key), delta, ttlIfNew);
+  }
+
+  /** See {@link #increment(byte[], long, Duration)}. */
+  public long increment(Key key, long delta, Duration ttlIfNew) {
+    return increment(key.bytes(), delta, ttlIfNew);
   }
 
   /**
@@ -221,6 +251,11 @@ public final class KvClient implements AutoCloseable {
     deleteRange(utf8(start), utf8(end));
   }
 
+  /** See {@link #deleteRange(byte[], byte[])}. */
+  public void deleteRange(Key start, Key end) {
+    deleteRange(start.bytes(), end.bytes());
+  }
+
   /**
    * Removes all keys that start with a prefix, which must not be empty, in steps like {@link
    * #deleteRange(byte[], byte[])}.
@@ -234,6 +269,11 @@ public final class KvClient implements AutoCloseable {
     deletePrefix(utf8(prefix));
   }
 
+  /** See {@link #deletePrefix(byte[])}. */
+  public void deletePrefix(Key prefix) {
+    deletePrefix(prefix.bytes());
+  }
+
   /** Removes a key, which must not be empty, and all keys after it. */
   public void deleteFrom(byte[] start) {
     core.call(Requests.deleteFrom(start, deadline(), deadlineNanos));
@@ -244,6 +284,11 @@ public final class KvClient implements AutoCloseable {
     deleteFrom(utf8(start));
   }
 
+  /** See {@link #deleteFrom(byte[])}. */
+  public void deleteFrom(Key start) {
+    deleteFrom(start.bytes());
+  }
+
   /** Removes all keys before a key, which must not be empty. */
   public void deleteBefore(byte[] end) {
     core.call(Requests.deleteBefore(end, deadline(), deadlineNanos));
@@ -252,6 +297,11 @@ public final class KvClient implements AutoCloseable {
   /** Removes all keys before a key. */
   public void deleteBefore(String end) {
     deleteBefore(utf8(end));
+  }
+
+  /** See {@link #deleteBefore(byte[])}. */
+  public void deleteBefore(Key end) {
+    deleteBefore(end.bytes());
   }
 
   /** Removes every key of the cluster, in steps like {@link #deleteRange(byte[], byte[])}. */
@@ -288,6 +338,11 @@ public final class KvClient implements AutoCloseable {
     return snapshotGet(Requests.utf8(keys));
   }
 
+  /** See {@link #snapshotGet(List)}. */
+  public List<Optional<KvEntry>> snapshotGet(Key... keys) {
+    return snapshotGet(Requests.bytes(keys));
+  }
+
   /**
    * Runs a function as if nothing else happened meanwhile, and commits its writes. After a conflict
    * the function runs again, so it must have no other effects. If it throws, nothing is written. It
@@ -299,17 +354,40 @@ public final class KvClient implements AutoCloseable {
    *     run took longer than that
    */
   public <T> T transact(Function<KvTransaction, T> function) {
-    return new TransactCall.Blocking<>(core, deadlineNanos, function).await();
+    return new ViewCall.Blocking<>(core, "transact", deadlineNanos, KvTransaction::new, function)
+        .await();
   }
 
   /**
    * Runs a function on a view, whose reads show all shards at one moment between this call and its
    * return. The function may run again, so it must have no side effects; writers cannot starve it.
-   * Its reads go to the leaders, whatever the client's read mode. No new run starts after the
-   * deadline, and each call within a run has a whole one.
+   * Its reads go to the leaders, whatever the client's read mode. It may take any time: each call
+   * within a run has a whole deadline.
    */
   public <T> T read(Function<KvView, T> function) {
-    return new ViewCall.Blocking<>(core, deadlineNanos, function).await();
+    return new ViewCall.Blocking<>(core, "read", deadlineNanos, KvView::new, function).await();
+  }
+
+  /**
+   * Opens a snapshot of some ranges, for long or parallel reads of one moment. Only the bounds of
+   * the options count. It needs a leader for each of their shards, and the permission to read them.
+   */
+  public KvSnapshot snapshot(List<ScanOptions> ranges) {
+    ViewRun run = new ViewRun(core, deadlineNanos, null);
+    return Waiting.result(KvSnapshot.open(run, ranges, Waiting.BLOCKING));
+  }
+
+  /** See {@link #snapshot(List)}. */
+  public KvSnapshot snapshot(ScanOptions... ranges) {
+    return snapshot(List.of(ranges));
+  }
+
+  /**
+   * About how many keys and bytes a range has, without reading them. Only the bounds of the options
+   * count.
+   */
+  public KvEstimate estimate(ScanOptions range) {
+    return core.call(Requests.estimate(range, deadline()));
   }
 
   /** The entries of a range, in order. Close it when you stop before its end. */
@@ -375,6 +453,11 @@ public final class KvClient implements AutoCloseable {
     return lock(LockOptions.key(key));
   }
 
+  /** See {@link #lock(String)}. */
+  public KvLock lock(Key key) {
+    return lock(LockOptions.key(key));
+  }
+
   /**
    * Like {@link #lock(LockOptions)}, but begins no try after a time. If the last one failed, it
    * throws that failure.
@@ -391,6 +474,11 @@ public final class KvClient implements AutoCloseable {
     return tryLock(LockOptions.key(key), Duration.ZERO);
   }
 
+  /** See {@link #tryLock(String)}. */
+  public Optional<KvLock> tryLock(Key key) {
+    return tryLock(LockOptions.key(key), Duration.ZERO);
+  }
+
   /** The election that a lock decides. The read mode does not apply. */
   public KvElection election(LockOptions options) {
     return new KvElection(reading(ReadMode.LEADER), options);
@@ -398,6 +486,11 @@ public final class KvClient implements AutoCloseable {
 
   /** The election in a key. A dead leader is replaced within about 15 s. */
   public KvElection election(String key) {
+    return election(LockOptions.key(key));
+  }
+
+  /** See {@link #election(String)}. */
+  public KvElection election(Key key) {
     return election(LockOptions.key(key));
   }
 

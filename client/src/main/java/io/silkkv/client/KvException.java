@@ -1,7 +1,13 @@
 package io.silkkv.client;
 
+import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyText;
+import io.silkkv.router.Plural;
+import io.silkkv.router.Routing;
+import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,8 +73,66 @@ public abstract sealed class KvException extends RuntimeException {
   public static final class DeadlineExceeded extends KvException {
     private static final long serialVersionUID = 1;
 
+    private final @Nullable Condition conflict;
+
     DeadlineExceeded(String message, boolean maybeApplied, @Nullable Throwable cause) {
       super(ErrorReason.DEADLINE_EXCEEDED, message, maybeApplied, cause);
+      this.conflict = null;
+    }
+
+    /** Of a transaction whose last run has failed on a condition. */
+    DeadlineExceeded(int runs, Condition conflict) {
+      super(
+          ErrorReason.DEADLINE_EXCEEDED,
+          "the transaction had a conflict in each of its "
+              + Plural.of(runs, "run")
+              + " until its deadline, and changed nothing. In the last, others changed "
+              + keysOf(conflict)
+              + ": read less of what they change, peek at it, change it with increment, max or min,"
+              + " or give the transaction more time",
+          false,
+          null);
+      this.conflict = conflict;
+    }
+
+    private static String keysOf(Condition condition) {
+      ByteString end = Routing.end(condition);
+      if (end == null) {
+        return KeyText.show(condition.getKey());
+      }
+      return "the range from "
+          + KeyText.show(condition.getKey())
+          + (end.isEmpty() ? " on" : " up to " + KeyText.show(end));
+    }
+
+    /**
+     * If conflicts have ended a transaction: the key that its last run had read and others changed,
+     * or the start of such a range.
+     */
+    public Optional<byte[]> conflictKey() {
+      return Optional.ofNullable(conflict).map(failed -> failed.getKey().toByteArray());
+    }
+
+    /** If that conflict was on a range: its end, exclusive. It has no bytes for no bound. */
+    public Optional<byte[]> conflictEnd() {
+      return Optional.ofNullable(conflict).map(Routing::end).map(ByteString::toByteArray);
+    }
+  }
+
+  /** An increment would have taken its key beyond its {@link Bound}, so nothing was changed. */
+  public static final class BoundExceeded extends KvException {
+    private static final long serialVersionUID = 1;
+
+    private final byte[] key;
+
+    BoundExceeded(String message, ByteString key) {
+      super(ErrorReason.BOUND_EXCEEDED, message, false, null);
+      this.key = key.toByteArray();
+    }
+
+    /** The counter. */
+    public byte[] key() {
+      return key.clone();
     }
   }
 
@@ -112,7 +176,7 @@ public abstract sealed class KvException extends RuntimeException {
   /**
    * The node gave up the state that a scan with {@link ScanOptions#snapshot} reads: the scan was
    * too slow, too much was written meanwhile, or the node restarted. Begin the scan again. Within
-   * {@link KvClient#read} it ends a run, and the function runs again.
+   * {@link KvClient#read} and {@link KvClient#transact} it ends a run, and the function runs again.
    */
   public static final class ViewExpired extends KvException {
     private static final long serialVersionUID = 1;
@@ -201,6 +265,7 @@ public abstract sealed class KvException extends RuntimeException {
       // The shard gives all attempts of a write this outcome.
       case NOT_A_NUMBER, COUNTER_OVERFLOW ->
           new InvalidRequest(reason, message, detail.getField(), false);
+      case BOUND_EXCEEDED -> new BoundExceeded(message, detail.getKey());
       case NOT_LEADER,
           NO_LEADER,
           STALE_EPOCH,
@@ -248,6 +313,7 @@ public abstract sealed class KvException extends RuntimeException {
       case PERMISSION_DENIED -> ErrorReason.PERMISSION_DENIED;
       case NOT_A_NUMBER -> ErrorReason.NOT_A_NUMBER;
       case COUNTER_OVERFLOW -> ErrorReason.COUNTER_OVERFLOW;
+      case BOUND_EXCEEDED -> ErrorReason.BOUND_EXCEEDED;
       case UNSUPPORTED -> ErrorReason.UNSUPPORTED;
       case RATE_LIMITED -> ErrorReason.RATE_LIMITED;
       case CONFLICT -> ErrorReason.CONFLICT;

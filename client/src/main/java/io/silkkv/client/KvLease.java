@@ -72,6 +72,16 @@ public final class KvLease implements AutoCloseable {
     return put(key.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** See {@link #put(byte[], byte[])}. */
+  public EphemeralKey put(Key key, byte[] value) {
+    return put(key.bytes(), value);
+  }
+
+  /** See {@link #put(byte[], byte[])}. The value is UTF-8. */
+  public EphemeralKey put(Key key, String value) {
+    return put(key.bytes(), value.getBytes(StandardCharsets.UTF_8));
+  }
+
   private synchronized void reserveKey(byte[] key) {
     checkOpen();
     renewals.keys().stream()

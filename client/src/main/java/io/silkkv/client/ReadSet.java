@@ -2,10 +2,8 @@ package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyOrder;
-import io.silkkv.router.KeyText;
 import io.silkkv.router.Limits;
 import java.util.ArrayList;
-import java.util.ConcurrentModificationException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +13,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read set of a transaction's run, and the cache of what it has fetched. The first answer about
- * a key counts. Only what was read becomes a condition: a page may reach beyond the limit of its
- * scan, and have keys that the run has overwritten. Not thread-safe.
+ * The read set of a transaction's run, and the cache of what it has fetched. All of it is of one
+ * moment. Only what was read becomes a condition: a page may reach beyond the limit of its scan,
+ * and have keys that the run has overwritten. Not thread-safe.
  */
 final class ReadSet {
   /** Of the keys and values that the scans of one run keep in memory. */
   static final long MAX_SCANNED_BYTES = 64 << 20;
 
+  /** Of those that its gets keep. Further ones are fetched each time. */
+  private static final long MAX_CACHED_BYTES = 16 << 20;
+
+  /** What a cached entry takes beside its key and value. */
+  private static final int ENTRY_BYTES = 200;
+
+  private static final long NO_VERSION = -1;
   private static final Stored ABSENT = new Stored(Optional.empty(), true);
 
   private final NavigableMap<ByteString, Stored> stored = new TreeMap<>(KeyOrder::compare);
@@ -34,15 +39,16 @@ final class ReadSet {
   private final KeySpans fetched = new KeySpans();
 
   private final KeySpans fetchedWithValues = new KeySpans();
-  private final Map<ByteString, Optional<KvEntry>> keysRead = new LinkedHashMap<>();
+
+  /** With their versions; {@link #NO_VERSION} for an absent key. */
+  private final Map<ByteString, Long> keysRead = new LinkedHashMap<>();
+
   private final KeySpans spansRead = new KeySpans();
   private long scannedBytes;
+  private long cachedBytes;
 
-  /** The pages and single keys that were fetched. */
-  private int answers;
-
-  /** Whether a page may lack a commit that was before a write which it shows. */
-  private boolean mayBeTorn;
+  /** What its conditions count against the limit of a batch, about. */
+  private long bytes;
 
   private record Stored(Optional<KvEntry> entry, boolean hasValue) {}
 
@@ -56,38 +62,35 @@ final class ReadSet {
   }
 
   void add(ByteString key, Optional<KvEntry> entry) {
-    answers++;
-    learn(key, new Stored(entry, true));
+    long size =
+        ENTRY_BYTES + (long) key.size() + entry.map(found -> found.value().length).orElse(0);
+    if (cachedBytes < MAX_CACHED_BYTES && learn(key, new Stored(entry, true))) {
+      cachedBytes += size;
+    }
   }
 
   /** Takes the entries of a page that covers a span. */
   void add(KeySpan span, ScanPageOperation.Page page, boolean withValues) {
-    answers++;
-    mayBeTorn |= !page.oneMoment();
     long sequence = page.sequence().orElseThrow();
     for (KvEntry entry : page.entries()) {
       if (learn(ByteString.copyFrom(entry.key()), new Stored(Optional.of(entry), withValues))) {
         scannedBytes += entry.key().length + entry.value().length;
       }
     }
-    fetched.gapsIn(span).forEach(gap -> pageSpans.add(new PageSpan(gap, sequence)));
+    for (KeySpan gap : fetched.gapsIn(span)) {
+      pageSpans.add(new PageSpan(gap, sequence));
+      bytes += Limits.ITEM_BYTES + (long) gap.start().size() + gap.wireEnd().size();
+    }
     fetched.add(span);
     if (withValues) {
       fetchedWithValues.add(span);
     }
   }
 
-  /** Keeps what is new, or adds the value to a known version. Returns whether it did. */
+  /** Keeps what is new, or adds the value to a known key. Returns whether it did. */
   private boolean learn(ByteString key, Stored answer) {
     Stored known = find(key);
-    boolean adds =
-        known == null
-            || (!known.hasValue()
-                && answer.hasValue()
-                && known
-                    .entry()
-                    .map(KvEntry::version)
-                    .equals(answer.entry().map(KvEntry::version)));
+    boolean adds = known == null || (!known.hasValue() && answer.hasValue());
     if (adds) {
       stored.put(key, answer);
     }
@@ -99,17 +102,18 @@ final class ReadSet {
     return found == null && fetched.contains(key) ? ABSENT : found;
   }
 
-  /** Reads a key that has been fetched, with its value if that is wanted. */
-  Optional<KvEntry> read(ByteString key, boolean withValue) {
-    Stored found = stored.getOrDefault(key, ABSENT);
-    keysRead.putIfAbsent(key, found.entry());
-    if (withValue && !found.hasValue()) {
-      // Its condition cannot hold any more, so the run is repeated whatever it does with this.
-      throw new ConcurrentModificationException(
-          KeyText.show(key)
-              + " has changed since this run saw it without its value: the transaction runs again");
+  /**
+   * The entry of a key that has been fetched. It may lack its value, unless {@link #has} says so.
+   */
+  Optional<KvEntry> cached(ByteString key) {
+    return stored.getOrDefault(key, ABSENT).entry();
+  }
+
+  /** Makes the commit depend on a key. */
+  void read(ByteString key, Optional<KvEntry> entry) {
+    if (keysRead.putIfAbsent(key, entry.map(KvEntry::version).orElse(NO_VERSION)) == null) {
+      bytes += Limits.ITEM_BYTES + (long) key.size();
     }
-    return found.entry();
   }
 
   /** Reads that a fetched span has no further keys. */
@@ -141,25 +145,24 @@ final class ReadSet {
     return withValues ? fetchedWithValues : fetched;
   }
 
-  Map<ByteString, Optional<KvEntry>> keysRead() {
-    return keysRead;
+  /** About how many conditions it makes. */
+  int items() {
+    return keysRead.size() + pageSpans.size();
   }
 
-  boolean hasScanned() {
-    return !pageSpans.isEmpty();
-  }
-
-  /** Whether all that was read is known to have been true together. */
-  boolean isOneMoment() {
-    return hasScanned() ? answers == 1 && !mayBeTorn : keysRead.size() <= 1;
+  long bytes() {
+    return bytes;
   }
 
   /** Adds the conditions that hold exactly if all that was read is unchanged. */
   void guard(KvBatch batch) {
-    keysRead.forEach((key, found) ->
-        found.ifPresentOrElse(
-            entry -> batch.ifVersion(key.toByteArray(), entry.version()),
-            () -> batch.ifAbsent(key.toByteArray())));
+    keysRead.forEach((key, version) -> {
+      if (version == NO_VERSION) {
+        batch.ifAbsent(key.toByteArray());
+      } else {
+        batch.ifVersion(key.toByteArray(), version);
+      }
+    });
     for (PageSpan stretch : pageSpans) {
       spansRead.within(stretch.span()).forEach(span -> batch.ifNoneNewer(span, stretch.sequence()));
     }

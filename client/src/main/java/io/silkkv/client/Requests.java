@@ -1,11 +1,17 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.JoinedChanges;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.EstimateRequest;
+import io.silkkv.v1.EstimateResponse;
+import io.silkkv.v1.KeyRange;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.OpenViewRequest;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
@@ -13,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -32,11 +39,19 @@ final class Requests {
   }
 
   static BatchGetOperation batchGet(List<byte[]> keys, long deadlineNanos) {
+    return BatchGetOperation.of(keys(keys), deadlineNanos);
+  }
+
+  /** Checked copies. */
+  static List<ByteString> keys(List<byte[]> keys) {
     List<ByteString> copies = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
-      copies.add(checkedKey("keys[" + i + "]", keys.get(i)));
+      copies.add(ByteString.copyFrom(keys.get(i)));
+      if (LIMITS.checkKey("key", copies.getLast()) != null) {
+        refuse(LIMITS.checkKey("keys[" + i + "]", copies.getLast()));
+      }
     }
-    return BatchGetOperation.of(copies, deadlineNanos);
+    return copies;
   }
 
   static WriteOperation<Long> put(byte[] key, byte[] value, long deadlineNanos) {
@@ -104,24 +119,44 @@ final class Requests {
   }
 
   static WriteOperation<WriteResult> write(KvBatch batch, long deadlineNanos) {
-    WriteRequest request = checked(batch);
-    return new WriteOperation<>(request, reply -> WriteResult.of(request, reply), deadlineNanos);
+    return result(batch, result -> result, deadlineNanos);
   }
 
   static <T> WriteOperation<T> write(
       KvBatch batch, Function<WriteResponse, T> outcome, long deadlineNanos) {
-    return new WriteOperation<>(checked(batch), outcome, deadlineNanos);
+    return new WriteOperation<>(checked(batch.toRequest()), outcome, deadlineNanos);
   }
 
   static WriteOperation<CommitResult> commit(KvBatch batch, long deadlineNanos) {
-    WriteRequest request = checked(batch);
-    return new WriteOperation<>(
-            request, reply -> CommitResult.of(WriteResult.of(request, reply)), deadlineNanos)
-        .asCommit();
+    return result(batch, CommitResult::of, deadlineNanos).asCommit();
   }
 
-  private static WriteRequest checked(KvBatch batch) {
-    if (batch.isEmpty()) {
+  /** A batch that is too large is sent with the changes of each key joined. */
+  private static <T> WriteOperation<T> result(
+      KvBatch batch, Function<WriteResult, T> outcome, long deadlineNanos) {
+    WriteRequest request = batch.toRequest();
+    ErrorDetail fault = batch.isEmpty() ? null : LIMITS.check(request);
+    if (fault == null || fault.getReason() != Reason.BATCH_TOO_LARGE) {
+      refuse(fault);
+      checkChanges(request);
+      return new WriteOperation<>(
+          request, reply -> outcome.apply(WriteResult.of(request, reply)), deadlineNanos);
+    }
+    JoinedChanges joined = new JoinedChanges(request);
+    return new WriteOperation<>(
+        checked(joined.request()),
+        reply -> outcome.apply(WriteResult.of(request, joined.expand(reply))),
+        deadlineNanos);
+  }
+
+  private static WriteRequest checked(WriteRequest request) {
+    checkChanges(request);
+    refuse(LIMITS.check(request));
+    return request;
+  }
+
+  private static void checkChanges(WriteRequest request) {
+    if (request.getMutationsCount() == 0) {
       throw new KvException.InvalidRequest(
           ErrorReason.INVALID_ARGUMENT,
           "the batch has no mutations: give it at least one change, or test keys at one moment"
@@ -129,22 +164,42 @@ final class Requests {
           "mutations",
           false);
     }
-    WriteRequest request = batch.toRequest();
+  }
+
+  static OpenViewRequest snapshot(List<KeyRange> ranges) {
+    if (ranges.isEmpty()) {
+      throw new KvException.InvalidRequest(
+          ErrorReason.INVALID_ARGUMENT,
+          "the snapshot has no keys: give it a range that is not empty, such as ScanOptions.all()",
+          "ranges",
+          false);
+    }
+    OpenViewRequest request = OpenViewRequest.newBuilder().addAllRanges(ranges).build();
     refuse(LIMITS.check(request));
     return request;
   }
 
-  /** Tests the conditions of a batch, and leaves its changes out. */
-  static CheckOperation conditions(KvBatch batch, long deadlineNanos) {
-    WriteRequest request = batch.toRequest().toBuilder().clearMutations().build();
-    refuse(LIMITS.check(request));
-    return new CheckOperation(request, deadlineNanos);
+  static EstimateOperation<KvEstimate> estimate(ScanOptions range, long deadlineNanos) {
+    check(range);
+    ByteString end = Objects.requireNonNullElse(range.end(), ByteString.EMPTY);
+    return estimate(
+        KeyRange.newBuilder().setStart(range.start()).setEnd(end).build(),
+        1,
+        found -> new KvEstimate(found.getKeys(), found.getBytes()),
+        deadlineNanos);
   }
 
-  /** The first page of a scan, from the leader. */
-  static ScanPageOperation firstPage(ScanOptions options, long deadlineNanos) {
-    var range = new ScanPageOperation.Range(options.start(), options.end());
-    return new ScanPageOperation(options, range, options.limit(), null, deadlineNanos);
+  static <T> EstimateOperation<T> estimate(
+      KeyRange range, int parts, Function<EstimateResponse, T> outcome, long deadlineNanos) {
+    EstimateRequest request = EstimateRequest.newBuilder().setRange(range).setParts(parts).build();
+    return new EstimateOperation<>(request, outcome, deadlineNanos);
+  }
+
+  static void checkParts(int parts) {
+    if (parts < 1 || parts > Limits.MAX_PARTS) {
+      throw new IllegalArgumentException(
+          "a snapshot is split into 1 to " + Limits.MAX_PARTS + " parts, not " + parts);
+    }
   }
 
   static SnapshotGetOperation snapshotGet(List<byte[]> keys, long deadlineNanos) {
@@ -217,6 +272,10 @@ final class Requests {
     if (fault != null) {
       throw KvException.of(fault, false);
     }
+  }
+
+  static List<byte[]> bytes(Key... keys) {
+    return Stream.of(keys).map(Key::bytes).toList();
   }
 
   static List<byte[]> utf8(String... keys) {

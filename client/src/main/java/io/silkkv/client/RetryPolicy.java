@@ -53,6 +53,7 @@ final class RetryPolicy {
           BATCH_TOO_LARGE,
           NOT_A_NUMBER,
           COUNTER_OVERFLOW,
+          BOUND_EXCEEDED,
           UNSUPPORTED,
           VIEW_EXPIRED,
           HISTORY_LOST,

@@ -3,6 +3,7 @@ package io.silkkv.client;
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,17 @@ public final class ScanOptions {
   /** The keys that have these parts first, and the key of just these parts. */
   public static ScanOptions prefix(Key prefix) {
     return prefix(prefix.bytes());
+  }
+
+  /**
+   * The keys that extend a parent by a text that begins with {@code start}: {@code "2027"} finds
+   * the part {@code "2027-01"}, with any further parts.
+   */
+  public static ScanOptions textPrefix(Key parent, String start) {
+    byte[] whole = parent.and(start).bytes();
+    byte[] first = Arrays.copyOf(whole, whole.length - KeyPart.END.length());
+    // The empty text sorts before all others, and those after all parts of other types.
+    return start.isEmpty() ? prefix(parent).from(first) : prefix(first);
   }
 
   /**
@@ -139,6 +151,11 @@ public final class ScanOptions {
    */
   public String tokenAfter(byte[] key) {
     return new PageToken(ByteString.copyFrom(key), reverse).text();
+  }
+
+  /** See {@link #tokenAfter(byte[])}. */
+  public String tokenAfter(Key key) {
+    return tokenAfter(key.bytes());
   }
 
   private ScanOptions within(Bounds other) {

@@ -41,7 +41,6 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
    * @param leaseMillis how long the node keeps the view without a call
    * @param sequence whatever is written later in its range gets a higher version; empty from a node
    *     that cannot check that
-   * @param oneMoment whether the node says that the page is as good as a snapshot of its keys
    */
   record Page(
       List<KvEntry> entries,
@@ -49,8 +48,7 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
       @Nullable Range next,
       @Nullable PinnedView view,
       int leaseMillis,
-      OptionalLong sequence,
-      boolean oneMoment) {}
+      OptionalLong sequence) {}
 
   /** What is left to scan; a null end is no bound. */
   record Range(ByteString start, @Nullable ByteString end) {}
@@ -134,8 +132,7 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
         page.getMore() ? after(page.getResumeKey()) : afterShard(),
         page.hasView() ? page.getView() : null,
         page.getLeaseMillis(),
-        page.hasSequence() ? OptionalLong.of(page.getSequence()) : OptionalLong.empty(),
-        page.getOneMoment());
+        page.hasSequence() ? OptionalLong.of(page.getSequence()) : OptionalLong.empty());
   }
 
   /** A view shows its keys as they were, whatever became of their shards. */

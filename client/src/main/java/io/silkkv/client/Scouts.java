@@ -96,13 +96,13 @@ final class Scouts {
     }
   }
 
-  /** A follower is quiet while it holds calls for an election, and a view would open twice. */
+  /** A follower is quiet while it holds calls for an election, and a view would begin two runs. */
   private static boolean isFit(Attempt attempt) {
     Operation<?> operation = attempt.operation();
     return !attempt.hasEnded()
         && !attempt.wasScouted()
         && !attempt.isAtFollower()
-        && !(operation instanceof OpenViewOperation)
+        && !(operation instanceof OpenViewOperation && operation.wantedNode() != null)
         && !CallWindows.isLarge(operation)
         && !attempt.window().hasLargeReplies()
         && !attempt.window().isLimited();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A scan of a transaction's run: the stored keys, under the writes that the run made before the
  * scan began. It makes no calls, but says which page it lacks. Guarded by its {@link
- * KvTransaction}.
+ * TransactionState}.
  */
 final class TransactionScan {
   private final ScanOptions options;
@@ -61,7 +61,8 @@ final class TransactionScan {
       }
       int earlier = entries.size();
       KeySpan taken = take(known);
-      writes.overwritten(taken).gapsIn(taken).forEach(reads::read);
+      // With the run's own keys in it, or each would cut the range in two.
+      reads.read(taken);
       writes
           .vacant()
           .add(
@@ -135,8 +136,12 @@ final class TransactionScan {
 
   private Optional<KvEntry> entry(ByteString key) {
     WriteSet.Change change = writes.of(key);
-    return change.apply(
-        change.overwrites() ? Optional.empty() : reads.read(key, withValues), withValues);
+    if (change.overwrites()) {
+      return change.apply(Optional.empty(), withValues);
+    }
+    Optional<KvEntry> stored = reads.cached(key);
+    reads.read(key, stored);
+    return change.apply(stored, withValues);
   }
 
   private boolean isFull() {

@@ -340,11 +340,13 @@ final class WriteOrder {
   }
 
   /**
-   * A write has the session and the key of its fence, but may have passed other checks long ago.
+   * A write has the session and the key of its fence, but may have passed other checks long ago. If
+   * its shard has refused it, the fence gets that answer.
    */
   private static boolean wouldRefuseTheWrite(Throwable failure) {
     return failure instanceof KvException.SessionExpired
-        || failure instanceof KvException.InvalidRequest;
+        || failure instanceof KvException.InvalidRequest
+        || failure instanceof KvException.BoundExceeded;
   }
 
   /** The doubt stays, and the next write that it holds up tries another fence. */

@@ -44,6 +44,11 @@ public record WriteResult(
     return version(key.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** See {@link #version(byte[])}. */
+  public long version(Key key) {
+    return version(key.bytes());
+  }
+
   static WriteResult of(WriteRequest request, WriteResponse response) {
     if (!response.getApplied()) {
       return new WriteResult(false, 0, response.getFailedCondition(), response.getFoundVersion());

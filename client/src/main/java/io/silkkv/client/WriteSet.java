@@ -1,21 +1,31 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.Arithmetic;
+import io.silkkv.router.CounterErrors;
+import io.silkkv.router.JoinedChanges;
 import io.silkkv.router.KeyOrder;
-import io.silkkv.router.KeyText;
+import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.Mutation;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The write set of a transaction's run, which overlays the stored keys. Not thread-safe. */
+/**
+ * The write set of a transaction's run, which overlays the stored keys. The changes of each key are
+ * joined as they come. Not thread-safe.
+ */
 final class WriteSet {
   private static final Change NONE = new Change(false, null, null);
   private static final Change IN_DELETED_RANGE = new Change(true, null, null);
@@ -26,6 +36,15 @@ final class WriteSet {
   private final KeySpans deleted = new KeySpans();
 
   private final KeySpans vacant = new KeySpans();
+
+  /** The keys of {@link #changes}, in the order of their last writes. */
+  private final SequencedSet<ByteString> order = new LinkedHashSet<>();
+
+  /** Of the keys' mutations. */
+  private int items;
+
+  /** What the mutations count against the limit of a batch. A range counts until the end. */
+  private long bytes;
 
   /**
    * The mutations of one key, from the last to the first.
@@ -39,36 +58,85 @@ final class WriteSet {
      * @param withValues if not, the stored value may be missing, and the result's is of no use
      */
     Optional<KvEntry> apply(Optional<KvEntry> stored, boolean withValues) {
-      if (last == null) {
-        return stored;
-      }
-      Deque<Mutation> inOrder = new ArrayDeque<>();
-      for (Change each = this; each != null && each.last != null; each = each.before) {
-        inOrder.addFirst(each.last);
-      }
       Optional<KvEntry> entry = stored;
-      for (Mutation mutation : inOrder) {
+      for (Mutation mutation : inOrder()) {
         entry = after(mutation, entry, withValues);
       }
       return entry;
+    }
+
+    private Deque<Mutation> inOrder() {
+      Deque<Mutation> inOrder = new ArrayDeque<>(1);
+      for (Change each = this; each != null && each.last != null; each = each.before) {
+        inOrder.addFirst(each.last);
+      }
+      return inOrder;
     }
   }
 
   void add(Mutation mutation) {
     if (mutation.hasDeleteRange()) {
       KeySpan range = KeySpan.of(mutation.getDeleteRange());
+      range
+          .in(changes)
+          .forEach((key, change) -> {
+            order.remove(key);
+            change.inOrder().forEach(dropped -> count(dropped, -1));
+          });
       range.in(changes).clear();
+      bytes += deleted.gapsIn(range).isEmpty() ? 0 : Limits.bytes(mutation);
       deleted.add(range);
       return;
     }
+    ByteString key = Routing.key(mutation);
     if (!mutation.hasDelete()) {
-      vacant.remove(Routing.key(mutation));
+      vacant.remove(key);
     }
-    if (mutation.hasPut() || mutation.hasExpiringPut() || mutation.hasDelete()) {
-      changes.put(Routing.key(mutation), new Change(true, mutation, null));
-    } else {
-      Change before = of(Routing.key(mutation));
-      changes.put(Routing.key(mutation), new Change(before.overwrites(), mutation, before));
+    changes.put(key, then(of(key), mutation));
+    order.addLast(key);
+  }
+
+  private Change then(Change before, Mutation next) {
+    if (next.hasPut() || next.hasExpiringPut() || next.hasDelete()) {
+      before.inOrder().forEach(dropped -> count(dropped, -1));
+      count(next, 1);
+      return new Change(true, next, null);
+    }
+    Mutation last = before.last();
+    Mutation both = last == null ? null : JoinedChanges.join(last, next);
+    if (last == null || both == null) {
+      count(next, 1);
+      return new Change(before.overwrites(), next, before);
+    }
+    count(last, -1);
+    return then(Objects.requireNonNullElse(before.before(), NONE), both);
+  }
+
+  private void count(Mutation mutation, int sign) {
+    items += sign;
+    bytes += sign * Limits.bytes(mutation);
+  }
+
+  int items() {
+    return items + deleted.size();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** Adds what has the effect of all its writes. Nobody learns the sums, so increments commute. */
+  void addTo(KvBatch batch) {
+    for (KeySpan range : deleted.all()) {
+      batch.deleteRange(range.start(), range.wireEnd().isEmpty() ? null : range.end());
+    }
+    for (ByteString key : order) {
+      for (Mutation mutation : of(key).inOrder()) {
+        batch.add(mutation);
+        if (mutation.hasIncrement() || mutation.hasBoundedIncrement()) {
+          batch.withoutCounters();
+        }
+      }
     }
   }
 
@@ -85,19 +153,6 @@ final class WriteSet {
     return changes;
   }
 
-  /** The keys whose stored entries do not matter. */
-  KeySpans overwritten(KeySpan span) {
-    KeySpans keys = new KeySpans();
-    deleted.within(span).forEach(keys::add);
-    span.in(changes)
-        .forEach((key, change) -> {
-          if (change.overwrites()) {
-            keys.add(KeySpan.ofKey(key));
-          }
-        });
-    return keys;
-  }
-
   /**
    * Some of the first keys of a scan whose stored entries do not matter; empty if there is none.
    */
@@ -105,9 +160,12 @@ final class WriteSet {
     NavigableMap<ByteString, Change> own = span.in(changes);
     Map.Entry<ByteString, Change> first = reverse ? own.lastEntry() : own.firstEntry();
     KeySpan range = deleted.head(span, reverse);
-    return range.isEmpty() && first != null
-        ? overwritten(KeySpan.ofKey(first.getKey())).head(span, reverse)
-        : range;
+    if (!range.isEmpty() || first == null || !first.getValue().overwrites()) {
+      return range;
+    }
+    KeySpans key = new KeySpans();
+    key.add(KeySpan.ofKey(first.getKey()));
+    return key.head(span, reverse);
   }
 
   /** How many keys of a span end in a delete of their own. */
@@ -147,11 +205,11 @@ final class WriteSet {
       case PUT_KEEPING_TTL -> own(key, mutation.getPutKeepingTtl().getValue().toByteArray(), left);
       case TOUCH ->
           before.flatMap(old -> own(key, old.value(), mutation.getTouch().getTtlMillis()));
-      case INCREMENT -> {
-        Mutation.Increment add = mutation.getIncrement();
-        long sum = withValues && before.isPresent() ? sum(add, before.get()) : add.getDelta();
-        byte[] value = Long.toString(sum).getBytes(StandardCharsets.US_ASCII);
-        yield own(key, value, before.isPresent() ? left : add.getTtlMillis());
+      case INCREMENT, BOUNDED_INCREMENT, MAX, MIN -> {
+        long number = withValues ? calculated(mutation, before) : 0;
+        byte[] value = Long.toString(number).getBytes(StandardCharsets.US_ASCII);
+        yield own(
+            key, value, before.isPresent() ? left : Arithmetic.increment(mutation).getTtlMillis());
       }
       case DELETE, DELETE_RANGE, KIND_NOT_SET -> Optional.empty();
     };
@@ -162,33 +220,18 @@ final class WriteSet {
   }
 
   /** Fails where the commit would. */
-  private static long sum(Mutation.Increment add, KvEntry counter) {
-    String key = KeyText.show(add.getKey());
-    try {
-      long number = Long.parseLong(counter.valueText());
-      if (!Long.toString(number).equals(counter.valueText())) {
-        throw new NumberFormatException();
-      }
-      return Math.addExact(number, add.getDelta());
-    } catch (NumberFormatException none) {
-      throw new KvException.InvalidRequest(
-          ErrorReason.NOT_A_NUMBER,
-          "the transaction increments "
-              + key
-              + ", whose value is not a 64-bit decimal number such as 42 or -7: put one, or delete"
-              + " the key",
-          "key",
-          false);
-    } catch (ArithmeticException overflow) {
-      throw new KvException.InvalidRequest(
-          ErrorReason.COUNTER_OVERFLOW,
-          "adding "
-              + add.getDelta()
-              + " to "
-              + key
-              + " would overflow: a counter holds -2^63 to 2^63-1",
-          "delta",
-          false);
+  private static long calculated(Mutation mutation, Optional<KvEntry> counter) {
+    ByteString key = Routing.key(mutation);
+    Arithmetic change = Objects.requireNonNull(Arithmetic.of(mutation));
+    OptionalLong number =
+        counter.map(entry -> Arithmetic.number(entry.valueText())).orElseGet(OptionalLong::empty);
+    if (counter.isPresent() && number.isEmpty()) {
+      throw KvException.of(CounterErrors.notANumber("key", key), false);
+    } else if (change.overflows(number.orElse(0))) {
+      throw KvException.of(CounterErrors.overflow("delta", key, change), false);
+    } else if (change.excess(number.orElse(0)) != 0) {
+      throw KvException.of(CounterErrors.boundExceeded("delta", key, change), false);
     }
+    return change.apply(number);
   }
 }

@@ -1,6 +1,7 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.Arithmetic;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
@@ -21,7 +22,10 @@ import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.OpenViewResponse;
+import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.ReleaseViewResponse;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
@@ -53,6 +57,7 @@ final class FakeCluster implements AutoCloseable {
   /** A script's way to let the client wait. */
   static final StreamReply.Builder NO_REPLY = StreamReply.newBuilder();
 
+  private static final int LEASE_MILLIS = 30_000;
   private static final UUID CLUSTER = new UUID(7, 7);
 
   private final List<FakeNode> nodes = new ArrayList<>();
@@ -61,6 +66,8 @@ final class FakeCluster implements AutoCloseable {
   private final List<Session> sessions = new ArrayList<>();
   private final Map<Long, String> leaders = new HashMap<>();
   private final List<CloseSession> closes = new ArrayList<>();
+  private final Map<Long, State> views = new HashMap<>();
+  private long lastView;
 
   /** What its nodes say of their cluster. Set by the test's thread. */
   volatile String identity = CLUSTER.toString();
@@ -73,6 +80,9 @@ final class FakeCluster implements AutoCloseable {
   private boolean forwarding;
   private volatile Script script = (node, call) -> null;
   private volatile Script closeScript = (node, call) -> null;
+
+  /** The keys, and the version of the last write. */
+  private record State(NavigableMap<ByteString, GetResponse> data, long version) {}
 
   /** Answers a call in the cluster's place; null leaves it to the cluster. */
   interface Script {
@@ -275,7 +285,20 @@ final class FakeCluster implements AutoCloseable {
       }
       case COMMIT -> commit(node, call.getCommit());
       case SNAPSHOT_GET -> snapshotGet(node, call.getSnapshotGet());
+      case OPEN_VIEW -> {
+        views.remove(call.getOpenView().getPrevious().getId());
+        yield StreamReply.newBuilder()
+            .setOpenView(
+                OpenViewResponse.newBuilder().setView(open(node)).setLeaseMillis(LEASE_MILLIS));
+      }
+      case RELEASE_VIEW -> {
+        views.remove(call.getReleaseView().getView().getId());
+        yield StreamReply.newBuilder().setReleaseView(ReleaseViewResponse.getDefaultInstance());
+      }
       case BATCH_GET -> {
+        if (call.getBatchGet().hasView() || call.getBatchGet().getOpenView()) {
+          yield inView(node, call.getBatchGet());
+        }
         BatchGetResponse.Builder values = BatchGetResponse.newBuilder();
         for (ByteString key : call.getBatchGet().getKeysList()) {
           ErrorDetail refusal =
@@ -294,6 +317,36 @@ final class FakeCluster implements AutoCloseable {
       case SCAN -> scan(node, call.getScan());
       default -> error(KvErrors.badField(Reason.INVALID_ARGUMENT, "call", "empty call"));
     };
+  }
+
+  /** A view is a copy of all keys. */
+  private PinnedView open(FakeNode node) {
+    views.put(++lastView, new State(new TreeMap<>(data), version));
+    return PinnedView.newBuilder().setNodeId(node.id()).setId(lastView).build();
+  }
+
+  /** How many were opened so far. */
+  synchronized long viewsOpened() {
+    return lastView;
+  }
+
+  synchronized int viewsKept() {
+    return views.size();
+  }
+
+  private StreamReply.Builder inView(FakeNode node, BatchGetRequest request) {
+    PinnedView view = request.hasView() ? request.getView() : open(node);
+    State state = views.get(view.getId());
+    if (state == null) {
+      return error(KvErrors.refused(Reason.VIEW_EXPIRED, "released"));
+    }
+    BatchGetResponse.Builder values =
+        BatchGetResponse.newBuilder().setView(view).setLeaseMillis(LEASE_MILLIS);
+    request
+        .getKeysList()
+        .forEach(key ->
+            values.addValues(state.data().getOrDefault(key, GetResponse.getDefaultInstance())));
+    return StreamReply.newBuilder().setBatchGet(values);
   }
 
   private ErrorDetail refusal(
@@ -413,10 +466,9 @@ final class FakeCluster implements AutoCloseable {
       case TOUCH ->
           data.computeIfPresent(
               key, (same, found) -> expiring(found.getValue(), mutation.getTouch().getTtlMillis()));
-      case INCREMENT -> {
-        Mutation.Increment add = mutation.getIncrement();
-        long sum =
-            add.getDelta() + (old.getFound() ? Long.parseLong(old.getValue().toStringUtf8()) : 0);
+      case INCREMENT, BOUNDED_INCREMENT, MAX, MIN -> {
+        Mutation.Increment add = Arithmetic.increment(mutation);
+        long sum = Arithmetic.of(mutation).apply(Arithmetic.number(old.getValue().toStringUtf8()));
         long millis = old.getFound() ? old.getMillisLeft() : add.getTtlMillis();
         data.put(key, expiring(ByteString.copyFromUtf8(Long.toString(sum)), millis));
         response.addCounters(sum);
@@ -450,10 +502,12 @@ final class FakeCluster implements AutoCloseable {
 
   private StreamReply.Builder scan(FakeNode node, ScanRequest scan) {
     ErrorDetail refusal = refusal(node, scan.getHeader(), scan.getStart(), scan.getEnd());
-    if (refusal != null) {
+    PinnedView view = scan.getOpenView() ? open(node) : scan.getView();
+    if (refusal != null && !views.containsKey(view.getId())) {
       return error(refusal);
     }
-    NavigableMap<ByteString, GetResponse> range = data.tailMap(scan.getStart(), true);
+    State state = views.getOrDefault(view.getId(), new State(data, version));
+    NavigableMap<ByteString, GetResponse> range = state.data().tailMap(scan.getStart(), true);
     if (!scan.getEnd().isEmpty()) {
       range = range.headMap(scan.getEnd(), false);
     }
@@ -462,7 +516,10 @@ final class FakeCluster implements AutoCloseable {
     }
     long most = scan.getLimit() == 0 ? pageEntries : Math.min(pageEntries, scan.getLimit());
     ScanPage.Builder page = ScanPage.newBuilder();
-    page.setSequence(version).setOneMoment(true);
+    page.setSequence(state.version());
+    if (scan.getOpenView()) {
+      page.setView(view).setLeaseMillis(LEASE_MILLIS);
+    }
     for (Map.Entry<ByteString, GetResponse> found : range.entrySet()) {
       if (page.getEntriesCount() == most) {
         page.setMore(scan.getLimit() == 0 || most < scan.getLimit());

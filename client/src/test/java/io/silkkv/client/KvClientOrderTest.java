@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KvClientOrderTest {
@@ -231,6 +232,22 @@ class KvClientOrderTest {
     client.put("a", "new");
     cluster.execute(cluster.node("n1"), delayed.join());
     assertThat(client.get("a").orElseThrow().valueText()).isEqualTo("new");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BOUND_EXCEEDED", "NOT_A_NUMBER", "COUNTER_OVERFLOW"})
+  void theRefusalOfAWriteThatTimedOutIsNotThatOfTheNext(Reason reason) {
+    CompletableFuture<StreamCall> delayed = new CompletableFuture<>();
+    cluster.script((node, call) -> delayed.complete(call) ? FakeCluster.NO_REPLY : null);
+    var first = client.async().write(KvBatch.create().increment("a", 2, Bound.atMost(1)));
+    delayed.join();
+    nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+    assertThatThrownBy(first::join).hasCauseInstanceOf(KvException.DeadlineExceeded.class);
+    // The shard answers the fence with what it has recorded for the write.
+    StreamReply.Builder recorded = FakeCluster.error(KvErrors.badField(reason, "delta", "no"));
+    cluster.script((node, call) -> call.getWrite().getConditionsCount() > 0 ? recorded : null);
+
+    assertThat(client.increment("a", 1)).isEqualTo(1);
   }
 
   @Test

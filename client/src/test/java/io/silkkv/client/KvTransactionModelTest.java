@@ -41,6 +41,9 @@ class KvTransactionModelTest {
     final Set<String> overwritten = new HashSet<>();
     final Set<String> read = new HashSet<>();
 
+    /** The run's own keys in a range that it has scanned may cause a conflict too. */
+    final Set<String> passed = new HashSet<>();
+
     Model(NavigableMap<String, Cell> stored) {
       data = new TreeMap<>(stored);
     }
@@ -61,6 +64,7 @@ class KvTransactionModelTest {
       List<String> found = new ArrayList<>();
       for (String key : keys) {
         if (limit == 0 || found.size() < limit) {
+          passed.add(key);
           read(key).ifPresent(cell -> found.add(show(key, cell, keysOnly)));
         }
       }
@@ -96,7 +100,9 @@ class KvTransactionModelTest {
 
       assertThat(runs)
           .as("round %d: %s, and then a change of %s", round, names(steps), key)
-          .isEqualTo(first.read.contains(key) ? 2 : 1);
+          .isBetween(
+              first.read.contains(key) ? 2 : 1,
+              first.read.contains(key) || first.passed.contains(key) ? 2 : 1);
     }
   }
 
@@ -121,7 +127,7 @@ class KvTransactionModelTest {
     List<Object> results =
         client.transact(tx -> {
           boolean first = runs.incrementAndGet() == 1;
-          // A run that has written nothing would be repeated on a view.
+          // A run that has written nothing has no conflict.
           tx.deleteRange("A", "B");
           List<Object> seen = new ArrayList<>();
           for (Step step : steps) {
@@ -235,6 +241,15 @@ class KvTransactionModelTest {
               m ->
                   m.data.compute(
                       key, (same, old) -> new Cell(number, old != null && old.expires())));
+      case 6 ->
+          write(
+              "max " + key,
+              tx -> tx.max(key, number),
+              m ->
+                  m.data.merge(
+                      key,
+                      new Cell(number, false),
+                      (old, _) -> new Cell(Math.max(old.number(), number), old.expires())));
       default ->
           write(
               "put " + key,

@@ -4,16 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Applied;
-import io.silkkv.v1.Entry;
-import io.silkkv.v1.OpenViewResponse;
 import io.silkkv.v1.Reason;
-import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.StreamCall;
-import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.WriteRequest;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -196,22 +193,189 @@ class KvTransactionTest {
 
   @ParameterizedTest
   @EnumSource
-  void anExceptionCountsOnlyIfItsReadsHeldAndWritesNothing(Way way) {
+  void noRunSeesAStateThatNeverExisted(Way way) {
+    cluster.put("a", "0");
+    cluster.put("z", "0");
+    List<String> seen = new CopyOnWriteArrayList<>();
+
     assertThatThrownBy(() ->
             way.transact(
                 client,
                 tx -> {
                   int first = number(tx.get("a"));
-                  if (runs.incrementAndGet() == 1) {
-                    cluster.put("a", "1");
-                    cluster.put("z", "1");
-                  }
+                  cluster.put("a", "" + runs.incrementAndGet());
+                  cluster.put("z", "" + runs.get());
                   tx.put("b", "written");
-                  throw new IllegalArgumentException(first + " and " + number(tx.get("z")));
+                  int counted =
+                      runs.get() == 1
+                          ? number(tx.scan(ScanOptions.prefix("z")).stream().findFirst())
+                          : number(tx.get("z"));
+                  seen.add(first + " and " + counted);
+                  throw new IllegalArgumentException(seen.getLast());
                 }))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("1 and 1");
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThat(seen).containsExactly("1 and 1");
     assertThat(cluster.applied()).isZero();
+    Awaitility.await().until(() -> cluster.viewsKept() == 0);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void oneKeyOrOneBatchCostsOneCallAndOneKeyNoView(Way way) {
+    way.transact(client, tx -> tx.get("a"));
+    assertThat(cluster.calls()).isEqualTo(1);
+    assertThat(cluster.viewsOpened()).isZero();
+
+    heard.clear();
+    way.transact(client, tx -> tx.batchGet("a", "z"));
+    assertThat(heard).containsExactly("batch-get 0", "transact 0");
+  }
+
+  @Test
+  void aLoopOverWhatTheRunHasReadEndsAtTheDeadlineButWorkDoesNot() {
+    assertThatThrownBy(() ->
+            client.transact(tx -> {
+              while (tx.get("flag").isEmpty()) {
+                tx.increment("waits", 1);
+                nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
+              }
+              return true;
+            }))
+        .isInstanceOf(KvException.DeadlineExceeded.class)
+        .hasMessageContaining("end its loop");
+
+    client.transact(tx -> {
+      for (int i = 0; i < 20; i++) {
+        tx.put("done/" + i, "" + tx.get("flag"));
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+      }
+      return true;
+    });
+    assertThat(cluster.applied()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPeekCausesNoConflictUnlessTheKeyIsAlsoRead(Way way) {
+    Function<Boolean, Object> transaction =
+        reads ->
+            way.transact(
+                client,
+                tx -> {
+                  Optional<KvEntry> peeked = tx.peek("used");
+                  if (runs.incrementAndGet() <= 2) {
+                    cluster.put("used", "" + runs.get());
+                  }
+                  tx.put("z", "" + tx.get(reads ? "used" : "other"));
+                  return peeked;
+                });
+
+    assertThat(transaction.apply(false)).isEqualTo(Optional.empty());
+    assertThat(runs).hasValue(1);
+    var _ = transaction.apply(true);
+    assertThat(runs).hasValue(3);
+  }
+
+  @Test
+  void aConflictOnARangeNamesIt() {
+    assertThatThrownBy(() ->
+            client.transact(tx -> {
+              tx.put("z", "" + tx.count(ScanOptions.prefix("a/")));
+              cluster.put("a/" + runs.incrementAndGet(), "");
+              return nanos.addAndGet(TimeUnit.SECONDS.toNanos(9));
+            }))
+        .hasMessageContaining("the range from \"a/\" up to \"a0\"")
+        .isInstanceOfSatisfying(
+            KvException.DeadlineExceeded.class,
+            e -> assertThat(e.conflictEnd()).contains("a0".getBytes(UTF_8)));
+  }
+
+  @Test
+  void aRunsOwnWritesAddNoRangeConditionAndItsChangesOfAKeyAreJoined() {
+    List<WriteRequest> commits = new CopyOnWriteArrayList<>();
+    cluster.script((node, call) -> {
+      if (call.hasCommit()) {
+        commits.add(call.getCommit());
+      }
+      return null;
+    });
+
+    long counted =
+        client.transact(tx -> {
+          for (int i = 0; i < 5_000; i++) {
+            tx.put("a/" + i, "");
+            tx.put("large", "x".repeat(10_000));
+            tx.increment("used", 1, Bound.atMost(9_000));
+          }
+          return tx.count(ScanOptions.prefix("a/"));
+        });
+
+    assertThat(counted).isEqualTo(5_000);
+    assertThat(commits.getFirst().getConditionsCount()).isEqualTo(1);
+    assertThat(commits.getFirst().getMutationsCount()).isEqualTo(5_002);
+    assertThat(commits.getFirst().getSkipCounters()).isTrue();
+    assertThat(number(client.get("used"))).isEqualTo(5_000);
+  }
+
+  @Test
+  void aBatchBeyondTheLimitsIsJoinedAndKeepsItsCounters() {
+    KvBatch batch = KvBatch.create();
+    IntStream.range(0, 100).forEach(i -> batch.increment("n", 1).put("large", "x".repeat(1 << 17)));
+
+    WriteResult result = client.write(batch);
+    assertThat(result.counters()).hasSize(100).startsWith(1L, 2L).endsWith(100L);
+    assertThat(result.version("n")).isEqualTo(client.get("n").orElseThrow().version());
+  }
+
+  @Test
+  void aRunIsRefusedAsItPassesALimitAndCommitsNothingIfItGoesOn() {
+    assertThatThrownBy(() ->
+            client.transact(tx -> {
+              try {
+                while (runs.incrementAndGet() < 100) {
+                  tx.put("k" + runs.get(), "x".repeat(1 << 20));
+                }
+              } catch (KvException.InvalidRequest swallowed) {
+                return false;
+              }
+              return true;
+            }))
+        .hasMessageContaining("limit of 5242880 bytes");
+    assertThat(runs).hasValue(5);
+    assertThat(cluster.calls()).isZero();
+  }
+
+  @Test
+  void aRunThatWritesNothingReadsMoreThanAReplyOrItsCacheHolds() {
+    String large = "x".repeat(2 << 20);
+    IntStream.range(0, 12).forEach(i -> cluster.put("k" + i, large));
+
+    long bytes =
+        client.transact(tx ->
+            IntStream.range(0, 24)
+                .mapToLong(i -> tx.get("k" + i % 12).orElseThrow().value().length)
+                .sum());
+
+    assertThat(bytes).isEqualTo(48 << 20);
+  }
+
+  @Test
+  void aCountInALoopCostsAsMuchAfterManyWritesOfItsRunAsAfterFew() {
+    long few = bytesPerCount("a/", 100);
+
+    assertThat(bytesPerCount("b/", 2_000)).isLessThan(3 * few);
+  }
+
+  private long bytesPerCount(String prefix, int keys) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    return client.transact(tx -> {
+      var _ = tx.count(ScanOptions.prefix(prefix));
+      long before = threads.getCurrentThreadAllocatedBytes();
+      for (long count = 0; count < keys; count = tx.count(ScanOptions.prefix(prefix))) {
+        tx.put(prefix + count, "");
+      }
+      return (threads.getCurrentThreadAllocatedBytes() - before) / keys;
+    });
   }
 
   @ParameterizedTest
@@ -226,6 +390,10 @@ class KvTransactionTest {
         };
     assertThatThrownBy(() -> way.transact(client, function))
         .hasMessageContaining("each of its 3 runs")
+        .hasMessageContaining("others changed \"a\"")
+        .isInstanceOfSatisfying(
+            KvException.DeadlineExceeded.class,
+            e -> assertThat(e.conflictKey()).contains(new byte[] {'a'}))
         .isInstanceOfSatisfying(
             KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isFalse());
 
@@ -270,7 +438,7 @@ class KvTransactionTest {
     assertThatThrownBy(() -> client.transact(tx -> tx.count(ScanOptions.prefix("k"))))
         .isInstanceOf(KvException.InvalidRequest.class)
         .hasMessageContaining("may scan or count 10000 keys");
-    assertThat(cluster.calls()).isEqualTo(11);
+    assertThat(heard).filteredOn("scan 0"::equals).hasSize(11);
     long most = client.transact(tx -> tx.count(ScanOptions.prefix("k").limit(10_000)));
     assertThat(most).isEqualTo(10_000);
   }
@@ -283,7 +451,7 @@ class KvTransactionTest {
 
     assertThatThrownBy(() -> client.transact(tx -> tx.scan(ScanOptions.prefix("k"))))
         .hasMessageContaining("64 MiB");
-    assertThat(cluster.calls()).isEqualTo(32);
+    assertThat(heard).filteredOn("scan 0"::equals).hasSize(32);
   }
 
   @Test
@@ -302,33 +470,7 @@ class KvTransactionTest {
       return null;
     });
 
-    assertThat(cluster.calls()).isEqualTo(1);
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void aLonePageThatMayLackACommitIsChecked(Way way) {
-    cluster.forwarding(true);
-    cluster.put("shop/order", "1");
-    cluster.put("shop/paid", "1");
-    Entry paid =
-        Entry.newBuilder()
-            .setKey(ByteString.copyFromUtf8("shop/paid"))
-            .setVersion(client.get("shop/paid").orElseThrow().version())
-            .build();
-    ScanPage torn = ScanPage.newBuilder().addEntries(paid).setSequence(0).build();
-    var opened = OpenViewResponse.newBuilder().setLeaseMillis(30_000);
-    opened.getViewBuilder().setNodeId("n1").setId(1);
-    cluster.script((_, call) ->
-        switch (call.getCallCase()) {
-          case SCAN -> call.getScan().hasView() ? null : StreamReply.newBuilder().setScan(torn);
-          case OPEN_VIEW -> StreamReply.newBuilder().setOpenView(opened);
-          default -> null;
-        });
-
-    List<KvEntry> seen = way.transact(client, tx -> tx.scan(ScanOptions.prefix("shop/")));
-
-    assertThat(seen).extracting(KvEntry::keyText).containsExactly("shop/order", "shop/paid");
+    assertThat(heard).containsExactly("scan 0", "transact 0");
   }
 
   @Test

@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,12 +66,28 @@ class KvViewTest {
       return reply.setScan(ScanPage.getDefaultInstance());
     }
     long view = call.getBatchGet().getView().getId();
+    if (call.getBatchGet().getOpenView()) {
+      return opening(node, call.getBatchGet().getKeysCount());
+    }
     int keys = call.getBatchGet().getKeysCount();
     Reason failure = keys > 2 ? Reason.BATCH_TOO_LARGE : failing.get(view);
     if (failure != null) {
       return reply.setError(KvErrors.refused(failure, "as scripted"));
     }
     return values(keys, view);
+  }
+
+  private StreamReply.Builder opening(String node, int keys) {
+    if (keys > 2) {
+      return FakeCluster.error(KvErrors.refused(Reason.BATCH_TOO_LARGE, "as scripted"));
+    }
+    return opened(node, keys, views.incrementAndGet());
+  }
+
+  private static StreamReply.Builder opened(String node, int keys, long view) {
+    StreamReply.Builder reply = values(keys, view);
+    reply.getBatchGetBuilder().setLeaseMillis(200).getViewBuilder().setNodeId(node).setId(view);
+    return reply;
   }
 
   private static StreamReply.Builder values(int keys, long view) {
@@ -86,6 +105,7 @@ class KvViewTest {
     String found =
         client.read(view -> {
           try {
+            var _ = view.get("first");
             return view.get("a").orElseThrow().valueText();
           } catch (KvException swallowed) {
             return "nothing";
@@ -93,7 +113,7 @@ class KvViewTest {
         });
 
     assertThat(found).isEqualTo("3");
-    assertThat(previous).containsExactly(0L, 1L, 2L);
+    assertThat(previous).containsExactly(1L, 2L);
     Awaitility.await().until(() -> released.equals(List.of(3L)));
   }
 
@@ -115,7 +135,7 @@ class KvViewTest {
             ? answer(node.id(), call)
             : Limits.DEFAULT.check(call.getBatchGet()) != null
                 ? FakeCluster.error(KvErrors.refused(Reason.INVALID_ARGUMENT, "too large"))
-                : values(call.getBatchGet().getKeysCount(), 1));
+                : opened(node.id(), call.getBatchGet().getKeysCount(), 1));
     KvClient patient = client.withDeadline(Duration.ofMinutes(2));
 
     assertThat(patient.<Integer>read(view -> view.batchGet(keys).size())).isEqualTo(600);
@@ -123,6 +143,26 @@ class KvViewTest {
     assertThatThrownBy(() -> client.snapshotGet(keys))
         .hasMessageContaining("the limit is 2162688 bytes")
         .hasMessageContaining("in a view");
+  }
+
+  @Test
+  void aFunctionThatOutlastsTheDeadlineRunsAgainButNotForEver() {
+    AtomicLong nanos = new AtomicLong();
+    try (KvClient timed = cluster.client(nanos::get)) {
+      Function<KvView, String> slow =
+          view -> {
+            var _ = view.get("first");
+            nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
+            return view.get("a").orElseThrow().valueText();
+          };
+      failing.put(1L, Reason.VIEW_EXPIRED);
+      assertThat(timed.read(slow)).isEqualTo("2");
+
+      LongStream.range(3, 100).forEach(view -> failing.put(view, Reason.VIEW_EXPIRED));
+      assertThatThrownBy(() -> timed.read(slow))
+          .isInstanceOf(KvException.DeadlineExceeded.class)
+          .hasMessageContaining("lost its view in each of its 5 runs");
+    }
   }
 
   @Test

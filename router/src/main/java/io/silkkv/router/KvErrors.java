@@ -145,6 +145,7 @@ public final class KvErrors {
           HISTORY_LOST,
           NOT_A_NUMBER,
           COUNTER_OVERFLOW,
+          BOUND_EXCEEDED,
           UNSUPPORTED ->
           Status.Code.FAILED_PRECONDITION;
       case NOT_LEADER, NO_LEADER, UNAVAILABLE, SHUTTING_DOWN, TOO_MANY_HOPS, TOO_STALE ->

@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.EstimateRequest;
+import io.silkkv.v1.KeyRange;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.OpenViewRequest;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.Session;
@@ -47,7 +50,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   /** The longest TTL of a key: 100 years. */
   public static final long MAX_TTL_MILLIS = 36_525L * 24 * 60 * 60 * 1000;
 
-  /** Increments of one write: the shard remembers the result of each for a retry. */
+  /** Increments of one write that returns their results: the shard remembers each for a retry. */
   public static final int MAX_INCREMENTS = 64;
 
   /** Different keys of one snapshot get, or that a batch with range conditions tests. */
@@ -64,6 +67,9 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
 
   /** Mutations and conditions of one batch. Each takes far more heap than {@link #ITEM_BYTES}. */
   public static final int TRANSACTION_ITEMS = 131_072;
+
+  /** Into which an estimate cuts a range: so many of the longest keys fill a reply. */
+  public static final int MAX_PARTS = 256;
 
   /** What a cluster accepts unless it is told less. */
   public static final Limits DEFAULT = new Limits(MAX_KEY_BYTES, MAX_VALUE_BYTES, MAX_BATCH_BYTES);
@@ -190,9 +196,14 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
       bytes += condition.getNoneNewer().getEnd().size();
     }
     for (int i = 0; i < request.getMutationsCount(); i++) {
-      bytes += ITEM_BYTES + size(request.getMutations(i));
+      bytes += bytes(request.getMutations(i));
     }
     return bytes;
+  }
+
+  /** What a mutation counts against the limit of its batch. */
+  public static long bytes(Mutation mutation) {
+    return ITEM_BYTES + size(mutation);
   }
 
   /** A shard checks them while it applies its log, and the other shards of its group wait. */
@@ -252,7 +263,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     for (int i = 0; fault == null && i < request.getMutationsCount(); i++) {
       Mutation mutation = request.getMutations(i);
       fault = check("mutations[" + i + "]", mutation);
-      increments += mutation.hasIncrement() ? 1 : 0;
+      increments += Arithmetic.hasCounter(request, mutation) ? 1 : 0;
     }
     return fault == null && increments > MAX_INCREMENTS
         ? tooMany("mutations", increments, "increments", MAX_INCREMENTS)
@@ -263,6 +274,42 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   public @Nullable ErrorDetail check(ScanRequest request) {
     ErrorDetail fault = checkBound("start", request.getStart());
     return fault != null ? fault : checkBound("end", request.getEnd());
+  }
+
+  /** Checks the ranges of a snapshot; a view has none. */
+  public @Nullable ErrorDetail check(OpenViewRequest request) {
+    if (request.getRangesCount() > TRANSACTION_RANGES) {
+      return KvErrors.badField(
+          Reason.BATCH_TOO_LARGE,
+          "ranges",
+          "the snapshot has "
+              + request.getRangesCount()
+              + " ranges, the limit is "
+              + TRANSACTION_RANGES
+              + ": give wider ones");
+    }
+    ErrorDetail fault = null;
+    for (int i = 0; fault == null && i < request.getRangesCount(); i++) {
+      fault = check("ranges[" + i + "]", request.getRanges(i));
+    }
+    return fault != null
+        ? fault
+        : checkBatch("ranges", request.getSerializedSize(), batchBytes, "give fewer");
+  }
+
+  /** Checks an estimate; an empty range is fine. */
+  public @Nullable ErrorDetail check(EstimateRequest request) {
+    return Integer.compareUnsigned(request.getParts(), MAX_PARTS) <= 0
+        ? check("range", request.getRange())
+        : KvErrors.badField(
+            Reason.INVALID_ARGUMENT,
+            "parts",
+            "parts is " + request.getParts() + ", the limit is " + MAX_PARTS + ": ask for fewer");
+  }
+
+  private @Nullable ErrorDetail check(String field, KeyRange range) {
+    ErrorDetail fault = checkBound(field + ".start", range.getStart());
+    return fault != null ? fault : checkBound(field + ".end", range.getEnd());
   }
 
   /** A bound may be a key and one byte more: the smallest key after a key of full length. */
@@ -309,20 +356,25 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
       case TOUCH ->
           checkTimed(
               field + ".touch", mutation.getTouch().getKey(), mutation.getTouch().getTtlMillis());
-      case INCREMENT -> {
-        Mutation.Increment add = mutation.getIncrement();
-        yield add.hasTtlMillis()
-            ? checkTimed(field + ".increment", add.getKey(), add.getTtlMillis())
-            : checkKey(field + ".increment.key", add.getKey());
-      }
+      case INCREMENT -> check(field + ".increment", mutation.getIncrement());
+      case BOUNDED_INCREMENT ->
+          check(field + ".bounded_increment.increment", Arithmetic.increment(mutation));
+      case MAX -> checkKey(field + ".max.key", mutation.getMax().getKey());
+      case MIN -> checkKey(field + ".min.key", mutation.getMin().getKey());
       case KIND_NOT_SET ->
           KvErrors.badField(
               Reason.INVALID_ARGUMENT,
               field,
               field
-                  + " is empty: set put, delete or delete_range, or expiring_put, put_keeping_ttl, touch or"
-                  + " increment");
+                  + " is empty: set put, delete or delete_range, or expiring_put, put_keeping_ttl, touch,"
+                  + " increment, bounded_increment, max or min");
     };
+  }
+
+  private @Nullable ErrorDetail check(String field, Mutation.Increment add) {
+    return add.hasTtlMillis()
+        ? checkTimed(field, add.getKey(), add.getTtlMillis())
+        : checkKey(field + ".key", add.getKey());
   }
 
   private @Nullable ErrorDetail check(String field, Mutation.Put put) {
@@ -409,9 +461,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
       case PUT_KEEPING_TTL ->
           (long) mutation.getPutKeepingTtl().getKey().size()
               + mutation.getPutKeepingTtl().getValue().size();
-      case DELETE -> mutation.getDelete().getKey().size();
-      case TOUCH -> mutation.getTouch().getKey().size();
-      case INCREMENT -> mutation.getIncrement().getKey().size();
+      case DELETE, TOUCH, INCREMENT, BOUNDED_INCREMENT, MAX, MIN -> Routing.key(mutation).size();
       case DELETE_RANGE ->
           (long) mutation.getDeleteRange().getStart().size()
               + mutation.getDeleteRange().getEnd().size();

@@ -18,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 public final class LoggedKeys {
   private static final int MAX_WORDS = 8;
 
-  /** A part that is long or mixes letters and digits may be an id, also before a delimiter. */
+  /**
+   * A part that is long or mixes letters and digits may be an id, also before a delimiter. A {@code
+   * #} ends a part of an ordered key, but without a word before it, it begins the hash.
+   */
   private static final Pattern WORDS =
-      Pattern.compile("(?:(?:[A-Za-z][a-z_-]{0,15})?\\d{0,2}[/:]){0," + MAX_WORDS + "}");
+      Pattern.compile("(?:(?!#)(?:[A-Za-z][a-z_-]{0,15})?\\d{0,2}[/:#]){0," + MAX_WORDS + "}");
 
   private static final Pattern NO_SECRET = Pattern.compile("(#[0-9a-f]{8})?");
 

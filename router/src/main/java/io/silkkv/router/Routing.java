@@ -123,6 +123,9 @@ public final class Routing {
       case PUT_KEEPING_TTL -> mutation.getPutKeepingTtl().getKey();
       case TOUCH -> mutation.getTouch().getKey();
       case INCREMENT -> mutation.getIncrement().getKey();
+      case BOUNDED_INCREMENT -> mutation.getBoundedIncrement().getIncrement().getKey();
+      case MAX -> mutation.getMax().getKey();
+      case MIN -> mutation.getMin().getKey();
       case KIND_NOT_SET -> ByteString.EMPTY;
     };
   }

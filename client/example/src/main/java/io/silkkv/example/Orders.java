@@ -1,9 +1,11 @@
 package io.silkkv.example;
 
+import io.silkkv.client.Bound;
 import io.silkkv.client.Codec;
 import io.silkkv.client.Key;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
+import io.silkkv.client.KvException;
 import io.silkkv.client.KvPage;
 import io.silkkv.client.KvTransaction;
 import io.silkkv.client.ScanOptions;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * order, ID                      the order
  * placed, CUSTOMER, TIME, ID     a customer's orders by time
  * status, STATUS, CUSTOMER, ID   the orders of a status, and those of one customer among them
+ * stock, ITEM                    a quota: how many more may be ordered
+ * ordered                        how many orders there have been
  * </pre>
  */
 final class Orders {
@@ -45,6 +49,7 @@ final class Orders {
    * unknown, call it again with the same id.
    *
    * @return false if the customer has too many open orders
+   * @throws KvException.BoundExceeded if the item is sold out
    */
   boolean place(UUID id, String customer, Instant now, String item) {
     Order order = new Order(id, customer, now, item, Status.OPEN);
@@ -60,9 +65,17 @@ final class Orders {
       orders.in(tx).put(id, order);
       tx.put(Key.of("placed", customer, now, id), "");
       tx.put(statusKey(order), "");
+      // These read nothing, so orders of the same item neither conflict nor wait for each other.
+      tx.increment(Key.of("stock", item), -1, Bound.atLeast(0));
+      tx.increment(Key.of("ordered"), 1);
       shipping.add(tx, id.toString());
       return true;
     });
+  }
+
+  /** Lets so many more of an item be ordered. */
+  void restock(String item, long count) {
+    client.increment(Key.of("stock", item), count);
   }
 
   /** The handler of the queue's jobs. */

@@ -9,6 +9,7 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvException;
 import io.silkkv.client.KvScan;
+import io.silkkv.client.KvSnapshot;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.client.TypedClient;
 import io.silkkv.client.TypedPage;
@@ -77,6 +78,45 @@ class OrdersIT {
   }
 
   @Test
+  void concurrentCustomersBuyExactlyTheStock() {
+    orders.restock("tea", 10);
+
+    List<CompletableFuture<Boolean>> tries =
+        IntStream.range(0, 24)
+            .mapToObj(i ->
+                CompletableFuture.supplyAsync(
+                    () -> orders.place(new UUID(0, i), "customer " + i, NOON, "tea"), threads))
+            .toList();
+
+    assertThat(tries.stream().map(each -> each.handle((placed, failure) -> failure).join()))
+        .filteredOn(failure -> failure != null)
+        .hasSize(14)
+        .allMatch(failure -> failure.getCause() instanceof KvException.BoundExceeded);
+    assertThat(client.snapshotGet(Key.of("stock", "tea"), Key.of("ordered")))
+        .map(found -> found.orElseThrow().valueText())
+        .containsExactly("0", "10");
+  }
+
+  @Test
+  void threadsStreamThePartsOfOneSnapshot() {
+    IntStream.range(0, 30).forEach(i -> place("customer " + i, i));
+    ScanOptions all = ScanOptions.prefix(Key.of("order"));
+    ScanOptions open = ScanOptions.prefix(Key.of("status", "OPEN"));
+
+    try (KvSnapshot snapshot = client.snapshot(all, open)) {
+      assertThat(shipAll()).isEqualTo(30);
+      List<ScanOptions> parts = snapshot.split(4);
+      assertThat(parts).hasSizeBetween(3, 5);
+      assertThat(parts.parallelStream().flatMap(snapshot::stream).map(KvEntry::keyText).toList())
+          .hasSize(60)
+          .isSorted()
+          .doesNotHaveDuplicates();
+      assertThat(snapshot.view().count(open)).isEqualTo(30);
+    }
+    assertThat(client.estimate(ScanOptions.prefix(Key.of("placed"))).keys()).isBetween(15L, 60L);
+  }
+
+  @Test
   void anOrderThatIsSentAgainIsPlacedOnce() {
     assertThat(place("ada", 1)).isTrue();
     assertThat(place("ada", 1)).isTrue();
@@ -138,6 +178,7 @@ class OrdersIT {
   }
 
   private boolean place(String customer, int number) {
+    orders.restock("item " + number, 1);
     return orders.place(
         new UUID(0, number), customer, NOON.plusMillis(100L * number), "item " + number);
   }

@@ -94,12 +94,9 @@ final class RoundAttempt {
 
   private CompletableFuture<Optional<List<Reply>>> read(List<String> wanted, boolean snapshot) {
     RoundReader reads = context.reads();
-    boolean apart = !snapshot && wanted.size() > 1;
-    if (apart && JobBatch.onlyRead(jobs)) {
-      return reads.together(wanted, deadline).thenCompose(this::executeOn);
-    }
-    readApart = apart;
-    return (snapshot ? reads.snapshot(wanted, deadline) : reads.each(wanted))
+    boolean together = snapshot || JobBatch.onlyRead(jobs);
+    readApart = !together && wanted.size() > 1;
+    return (together ? reads.snapshot(wanted, deadline) : reads.each(wanted))
         .thenCompose(this::executeOn);
   }
 

@@ -4,7 +4,6 @@ import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvEntry;
 import io.silkkv.router.Limits;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,10 +13,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 
 /**
  * Reads the stored keys of a round. Each result has an entry for every key that was asked for. Of a
@@ -67,16 +64,6 @@ final class RoundReader {
   /** Reads each key at a moment of its own. */
   CompletableFuture<Map<String, Optional<FoundKey>>> each(List<String> keys) {
     return withCache(keys, this::fetchEach);
-  }
-
-  /**
-   * Reads the keys of neighbouring commands twice. If none has changed, they all had these values
-   * between the two passes; else it takes a snapshot. A key that both passes miss counts as absent
-   * in between: to rule out that it came and went, a snapshot takes locks in the Raft log, which a
-   * cache cannot afford for each miss.
-   */
-  CompletableFuture<Map<String, Optional<FoundKey>>> together(List<String> keys, long deadline) {
-    return withCache(keys, wanted -> fetchTwice(wanted, deadline));
   }
 
   /** Reads all keys as of one moment. */
@@ -159,26 +146,7 @@ final class RoundReader {
       return client.get(Bytes.of(key)).thenApply(entry -> Map.of(key, fetched(key, entry)));
     }
     // A batch get would hold all values before their size is known.
-    return inWaves(keys, firstWave(keys), this::oneByOne, new Values())
-        .thenApply(values -> values.byKey);
-  }
-
-  private CompletableFuture<Map<String, Optional<FoundKey>>> fetchTwice(
-      List<String> keys, long deadline) {
-    if (keys.size() == 1) {
-      return fetchEach(keys);
-    }
-    // Sorted, a batch spans few shards.
-    List<String> sorted = keys.stream().sorted().toList();
-    return inWaves(sorted, firstWave(sorted), this::inBatches, new Values())
-        .thenCompose(first -> {
-          long[] versions = sorted.stream().map(first::get).mapToLong(Values::version).toArray();
-          return inWaves(sorted, first.nextWave(), this::inBatches, new Values())
-              .thenCompose(second ->
-                  second.have(sorted, versions)
-                      ? CompletableFuture.completedFuture(second.byKey)
-                      : fetchSnapshot(keys, deadline));
-        });
+    return inWaves(keys, firstWave(keys), new Values()).thenApply(values -> values.byKey);
   }
 
   /** Where all values are small, a further wave would only add a round trip. */
@@ -187,17 +155,12 @@ final class RoundReader {
   }
 
   /** Reads {@code count} keys at once, and then as many as the values so far suggest. */
-  private CompletableFuture<Values> inWaves(
-      List<String> keys,
-      int count,
-      BiFunction<List<String>, Values, CompletableFuture<Void>> wave,
-      Values values) {
+  private CompletableFuture<Values> inWaves(List<String> keys, int count, Values values) {
     if (count >= keys.size()) {
-      return wave.apply(keys, values).thenApply(all -> values);
+      return oneByOne(keys, values).thenApply(all -> values);
     }
-    return wave.apply(keys.subList(0, count), values)
-        .thenCompose(
-            some -> inWaves(keys.subList(count, keys.size()), values.nextWave(), wave, values));
+    return oneByOne(keys.subList(0, count), values)
+        .thenCompose(some -> inWaves(keys.subList(count, keys.size()), values.nextWave(), values));
   }
 
   private CompletableFuture<Void> oneByOne(List<String> keys, Values values) {
@@ -208,20 +171,11 @@ final class RoundReader {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  private CompletableFuture<Void> inBatches(List<String> keys, Values values) {
-    List<CompletableFuture<Void>> batches = new ArrayList<>();
-    for (int from = 0; from < keys.size(); from += BATCH_KEYS) {
-      List<String> batch = keys.subList(from, Math.min(from + BATCH_KEYS, keys.size()));
-      batches.add(
-          client
-              .batchGet(batch.stream().map(Bytes::of).toList())
-              .thenAccept(entries -> fetched(batch, entries, values)));
-    }
-    return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new));
-  }
-
   private CompletableFuture<Map<String, Optional<FoundKey>>> fetchSnapshot(
       List<String> keys, long deadline) {
+    if (keys.size() == 1) {
+      return fetchEach(keys);
+    }
     return inOneCall(keys)
         .thenApply(values -> values.byKey)
         .exceptionallyCompose(failure -> {
@@ -259,13 +213,6 @@ final class RoundReader {
     /** How many keys like these fill a wave. */
     int nextWave() {
       return (int) Math.max(1, WAVE_BYTES / Math.max(1, bytes / byKey.size()));
-    }
-
-    /** Whether the keys are known to have these versions. */
-    boolean have(List<String> keys, long[] versions) {
-      return IntStream.range(0, versions.length)
-          .allMatch(
-              i -> versions[i] != Draft.UNVERSIONED && versions[i] == version(get(keys.get(i))));
     }
 
     Optional<FoundKey> get(String key) {

@@ -3,12 +3,15 @@ package io.silkkv.node.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.v1.BatchGetResponse;
+import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +87,27 @@ class CutLinkTest extends TransactionFixture {
         .as("sends the client to another replica")
         .isEqualTo(Reason.TOO_STALE);
     assertThat(world.since(began)).isLessThan(Duration.ofMillis(250));
+  }
+
+  @Test
+  void aViewDoesNotWaitForALeaderThatHasFallenSilent() {
+    cutBetweenTheLeaders((from, to) -> {});
+    applied(write(put("y", "1"), put("z", "2")));
+    var opening = keys("a", "y").setOpenView(true).build();
+    CompletableFuture<BatchGetResponse> first = new CompletableFuture<>();
+    stream(KvGrpc.getBatchGetMethod(), opening, first::complete).halfClose();
+    var next = StreamCall.newBuilder().setBatchGet(keys("z").setView(await(first).getView()));
+
+    String lost = leaderOf("z").name;
+    for (SimulatedNode node : cluster.nodes) {
+      world.cut(lost, node.name);
+      world.cut(node.name, lost);
+    }
+    long began = world.now();
+    StreamReply reply = call(next);
+
+    assertThat(world.since(began)).as("%s", reply).isLessThan(Duration.ofMillis(1_500));
+    assertThat(reply.getError().getReason()).isIn(Reason.VIEW_EXPIRED, Reason.NO_LEADER);
   }
 
   private void assertAllAreServed() {

@@ -83,13 +83,16 @@ class TransactionsTest extends TransactionFixture {
     call(commit(write(put("z", "text"))));
     WriteRequest.Builder many = write();
     IntStream.rangeClosed(0, Limits.TRANSACTION_ITEMS)
-        .forEach(i -> many.addMutations(put("a", "")));
-    Mutation.Builder third = put("a", "x".repeat(Limits.TRANSACTION_BYTES / 3));
+        .forEach(i -> many.addMutations(put("a" + i, "")));
+    String third = "x".repeat(Limits.TRANSACTION_BYTES / 3);
 
     assertRefused(commit(write(put("a", "1"), add("z", 1))), Reason.NOT_A_NUMBER, "mutations[1]");
     assertRefused(commit(write()), Reason.INVALID_ARGUMENT, "mutations");
     assertRefused(commit(many), Reason.BATCH_TOO_LARGE, "mutations");
-    assertRefused(commit(write(third, third, third)), Reason.BATCH_TOO_LARGE, "mutations");
+    assertRefused(
+        commit(write(put("a", third), put("b", third), put("c", third))),
+        Reason.BATCH_TOO_LARGE,
+        "mutations");
     assertRefused(
         commit(
             write(Mutation.newBuilder().setDeleteRange(Mutation.DeleteRange.getDefaultInstance()))),

@@ -1,11 +1,13 @@
 package io.silkkv.ops.restore;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.Arithmetic;
 import io.silkkv.v1.ImageVotes;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * Counts the votes of all images of a backup, and so decides the transactions that were under way
@@ -27,12 +29,45 @@ public final class VoteTally {
     }
   }
 
-  /** The committed writes of an image, in order. All images must have been counted. */
+  /**
+   * The committed writes of an image, in order, as puts and deletes. All images must have been
+   * counted.
+   */
   public List<ImageVotes.Write> committed(ImageVotes image) {
+    Map<ByteString, Long> numbers = new HashMap<>();
     return image.getVotesList().stream()
         .filter(this::isCommitted)
         .flatMap(vote -> vote.getWritesList().stream())
+        .map(write -> calculated(write, numbers))
         .toList();
+  }
+
+  /**
+   * @param numbers what the earlier changes that commute have left of their keys
+   */
+  private static ImageVotes.Write calculated(
+      ImageVotes.Write write, Map<ByteString, Long> numbers) {
+    Arithmetic change =
+        switch (write.getChangeCase()) {
+          case ADD -> Arithmetic.adding(write.getAdd());
+          case MAX -> new Arithmetic(Arithmetic.Operator.MAX, write.getMax());
+          case MIN -> new Arithmetic(Arithmetic.Operator.MIN, write.getMin());
+          case CHANGE_NOT_SET -> null;
+        };
+    if (change == null) {
+      return write;
+    }
+    Long earlier = numbers.get(write.getKey());
+    long number =
+        change.apply(
+            earlier == null
+                ? Arithmetic.number(write.getValue().toStringUtf8())
+                : OptionalLong.of(earlier));
+    numbers.put(write.getKey(), number);
+    return write.toBuilder()
+        .clearChange()
+        .setValue(ByteString.copyFromUtf8(Long.toString(number)))
+        .build();
   }
 
   private boolean isCommitted(ImageVotes.Vote vote) {

@@ -56,7 +56,7 @@ class NodeJsIT {
                   "node",
                   "--test-reporter=tap",
                   "silkkv.test.js"))
-          .contains("# pass 7");
+          .contains("# pass 8");
       Path tests = shop.resolve("silkkv/test");
       Programs.output(tests, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund");
       assertThat(Programs.output(tests, "npm", "test")).contains("# pass 8");

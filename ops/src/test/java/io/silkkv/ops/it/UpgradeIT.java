@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvException;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.testkit.Needs;
@@ -72,6 +74,10 @@ class UpgradeIT {
           recording.assertHasSlowCall();
           if (node.equals("n2")) {
             Invocation.silkkv("status", cluster).ends(0, "once this release runs on n3");
+            try (KvClient client = KvClient.builder().endpoints(endpoints.subList(0, 2)).build()) {
+              assertThatThrownBy(() -> client.write(KvBatch.create().max("latest", 1)))
+                  .isInstanceOf(KvException.InvalidRequest.class);
+            }
             rollBackAndForth(cluster, "n1", current);
             load.assertGoesOn();
           }
@@ -293,6 +299,15 @@ class UpgradeIT {
       // The leader compresses this entry.
       client.put("led-by", node.repeat(10_000));
       client.put("led-by", node);
+      // These commute only at the current level. A new SDK also reads through an old node.
+      client.write(KvBatch.create().increment("!led", 1).increment("~led", 1).withoutCounters());
+      boolean agree =
+          client.transact(tx ->
+              tx.get("!led")
+                  .orElseThrow()
+                  .valueText()
+                  .equals(tx.get("~led").orElseThrow().valueText()));
+      assertThat(agree).isTrue();
     }
   }
 

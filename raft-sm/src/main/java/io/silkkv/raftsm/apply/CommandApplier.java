@@ -154,6 +154,7 @@ public final class CommandApplier {
   }
 
   private void write(PendingWrites pending, long term, long index) {
+    intents.writing(pending.mutations());
     written = pending.write(term, index);
     intents.written();
     countIntents(intents.heapBytes());
@@ -211,7 +212,7 @@ public final class CommandApplier {
   private CommandResult apply(Command write, boolean timely, PendingWrites pending) {
     SessionStamp session = write.session();
     CommandResult known = session == null ? null : sessions.begin(session);
-    CommandResult instead = known != null ? known : refusal(write, timely);
+    CommandResult instead = known != null ? known : refusal(write, timely, pending);
     if (instead != null) {
       return instead;
     }
@@ -240,14 +241,14 @@ public final class CommandApplier {
               || known instanceof CommandResult.TooManyClients);
       return isOutcome ? new CommandResult.Repeated(known) : known;
     }
-    CommandResult refusal = refusal(command, timely);
+    CommandResult refusal = refusal(command, timely, pending);
     return refusal != null
         ? refusal
         : steps.prepare(step, command, pending, draft -> execute(command, draft));
   }
 
   /** Why a command cannot be judged now; null when it can. */
-  private @Nullable CommandResult refusal(Command command, boolean timely) {
+  private @Nullable CommandResult refusal(Command command, boolean timely, PendingWrites pending) {
     if (!state.holds(command)) {
       return new CommandResult.Moved();
     }
@@ -255,7 +256,10 @@ public final class CommandApplier {
       return new CommandResult.Deferred();
     }
     Locks locks = intents.locks();
-    return !locks.isEmpty() && locks.block(Access.of(command)) ? new CommandResult.Locked() : null;
+    return !locks.isEmpty()
+            && (locks.block(Access.of(command)) || Escrow.isUndecided(command, locks, pending))
+        ? new CommandResult.Locked()
+        : null;
   }
 
   private CommandResult execute(Command command, PendingWrites pending) {

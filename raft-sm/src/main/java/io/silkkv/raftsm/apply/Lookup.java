@@ -9,6 +9,7 @@ import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.PreparedWrite;
+import io.silkkv.router.Arithmetic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -46,8 +47,8 @@ public record Lookup(StorageEngine engine, Slice key, long maxValueBytes) {
     for (Update update : command.updates()) {
       if (update instanceof Update.Touch) {
         all.add(new Lookup(engine, update.key(), UpdateResolver.TOUCHED_BYTES));
-      } else if (update instanceof Update.Increment) {
-        all.add(new Lookup(engine, update.key(), UpdateResolver.LONGEST_NUMBER));
+      } else if (update instanceof Update.Calculate) {
+        all.add(new Lookup(engine, update.key(), Arithmetic.LONGEST_NUMBER));
       } else if (update instanceof Update.Replace
           || (update instanceof Update.Expire expire && !hintHolds(expire, engine))) {
         all.add(new Lookup(engine, update.key(), 0));
@@ -61,6 +62,8 @@ public record Lookup(StorageEngine engine, Slice key, long maxValueBytes) {
       for (PreparedWrite write : intent.writes()) {
         if (write.kind() == PreparedWrite.Kind.TOUCH) {
           all.add(new Lookup(engine, write.key(), write.valueBytes()));
+        } else if (write.arithmetic() != null) {
+          all.add(new Lookup(engine, write.key(), Arithmetic.LONGEST_NUMBER));
         }
       }
     }

@@ -12,6 +12,7 @@ import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.TimeStamp;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.command.WallOrigins;
+import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.Intents;
 import java.util.Arrays;
 import java.util.Map;
@@ -37,10 +38,11 @@ import org.jspecify.annotations.Nullable;
  *       | version:u8 (8)  the same            (an intent has a touch; level 7)
  *       | version:u8 (9)  the same, with the intents' parts in their second form
  *                                             (an intent has ranges, versions or over 64 parts; level 9)
+ *       | version:u8 (10) the same            (an intent has a change that commutes; level 10)
  * clock = run:u64  stamps:varint  millis:varint
  * </pre>
  *
- * <p>A session table begins with its own version, which is never 2 or 4 to 9. Not thread-safe:
+ * <p>A session table begins with its own version, which is never 2 or 4 to 10. Not thread-safe:
  * guarded by the mutex of the shard's store.
  */
 public final class ShardState {
@@ -51,6 +53,7 @@ public final class ShardState {
   static final int ORIGINS_VERSION = 7;
   static final int TOUCHES_VERSION = 8;
   static final int RANGES_VERSION = 9;
+  static final int COMMUTING_VERSION = 10;
 
   private final SessionTable sessions;
   private final Intents intents;
@@ -237,7 +240,9 @@ public final class ShardState {
 
   /** The lowest version with a clock that can hold it. */
   private int timedVersion() {
-    if (intents.needsOneKeySpace()) {
+    if (intents.all().stream().anyMatch(Intent::commutes)) {
+      return COMMUTING_VERSION;
+    } else if (intents.needsOneKeySpace()) {
       return RANGES_VERSION;
     } else if (intents.touchedBytes() > 0) {
       return TOUCHES_VERSION;
@@ -255,11 +260,11 @@ public final class ShardState {
    */
   public static ShardState decode(byte[] bytes, SessionOptions options) {
     if (bytes.length == 0
-        || (bytes[0] != VERSION && (bytes[0] < SHARED_VERSION || bytes[0] > RANGES_VERSION))) {
+        || (bytes[0] != VERSION && (bytes[0] < SHARED_VERSION || bytes[0] > COMMUTING_VERSION))) {
       return new ShardState(SessionTable.decode(bytes, options), new Intents(), null);
     }
     ByteReader in = new ByteReader("state of a shard", bytes, bytes.length);
-    int version = in.version(RANGES_VERSION);
+    int version = in.version(COMMUTING_VERSION);
     boolean timed = version >= CLOCK_VERSION;
     Slice end = in.bytes().copy();
     boolean shared = timed ? in.u8() != 0 : version == SHARED_VERSION;

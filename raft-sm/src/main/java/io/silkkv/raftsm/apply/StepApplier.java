@@ -23,6 +23,7 @@ import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Parts;
 import io.silkkv.raftsm.transaction.PreparedWrite;
 import io.silkkv.raftsm.transaction.VersionReceipt;
+import io.silkkv.router.Arithmetic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -100,8 +101,12 @@ record StepApplier(Intents intents, SessionTable sessions) {
       CommandResult result,
       PendingWrites draft,
       PendingWrites pending) {
-    List<Slice> reads = keysRead(command);
-    long expiresAt = reads.stream().mapToLong(pending::expiresAt).reduce(0, Intent::earlier);
+    long expiresAt =
+        keysRead(command, Set.of()).stream()
+            .mapToLong(pending::expiresAt)
+            .reduce(0, Intent::earlier);
+    Map<Slice, Arithmetic> deferred = Escrow.deferred(command, pending);
+    List<Slice> reads = keysRead(command, deferred.keySet());
     reads.addAll(step.reads());
     List<KeyInterval> ranges = new ArrayList<>();
     for (Condition condition : command.conditions()) {
@@ -120,7 +125,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
         command.session(),
         reads,
         ranges,
-        writes(draft.mutations(), step.places(), result),
+        writes(draft.mutations(), deferred, step.places(), result),
         place(values, step.counters()),
         expiresAt,
         step.places() == null ? null : new VersionReceipt(Versions.NONE, home(command)));
@@ -128,9 +133,18 @@ record StepApplier(Intents intents, SessionTable sessions) {
 
   /** Puts get their places. A change that has yielded no mutation has no version in the result. */
   private static List<PreparedWrite> writes(
-      List<Mutation> mutations, @Nullable List<Integer> places, CommandResult result) {
+      List<Mutation> mutations,
+      Map<Slice, Arithmetic> deferred,
+      @Nullable List<Integer> places,
+      CommandResult result) {
     List<PreparedWrite> writes = new ArrayList<>(mutations.size());
-    mutations.forEach(mutation -> writes.add(PreparedWrite.of(mutation)));
+    for (Mutation mutation : mutations) {
+      Arithmetic arithmetic = deferred.get(mutation.key());
+      writes.add(
+          arithmetic != null && mutation instanceof WriteBatch.Put put
+              ? PreparedWrite.calculating(put.key(), arithmetic, put.expiresAt())
+              : PreparedWrite.of(mutation));
+    }
     if (places == null) {
       return writes;
     }
@@ -172,7 +186,10 @@ record StepApplier(Intents intents, SessionTable sessions) {
     return touched.isEmpty() ? intent : intent.withoutStoredValues(touched, pending::stored);
   }
 
-  private static List<Slice> keysRead(Command command) {
+  /**
+   * @param deferred keys that only the commit reads, unless a condition tests them
+   */
+  private static List<Slice> keysRead(Command command, Set<Slice> deferred) {
     List<Slice> keys = new ArrayList<>();
     for (Condition condition : command.conditions()) {
       if (!(condition instanceof Condition.NoneNewer)) {
@@ -181,7 +198,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
     }
     for (Update update : command.updates()) {
       if (update instanceof Update.Touch
-          || update instanceof Update.Increment
+          || (update instanceof Update.Calculate && !deferred.contains(update.key()))
           || update instanceof Update.Replace) {
         keys.add(update.key());
       }

@@ -3,12 +3,14 @@ package io.silkkv.raftsm.apply;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.command.ArithmeticCodec;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Fault;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.command.Versions;
+import io.silkkv.router.Arithmetic;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -27,8 +29,6 @@ final class UpdateResolver {
    * and an entry takes no further touches once it has.
    */
   static final long TOUCHED_BYTES = 4 << 20;
-
-  static final int LONGEST_NUMBER = Long.toString(Long.MIN_VALUE).length();
 
   private final PendingWrites entry;
   private final PendingWrites own;
@@ -91,8 +91,8 @@ final class UpdateResolver {
 
   private @Nullable Fault resolve(Update update) {
     switch (update) {
-      case Update.Increment increment -> {
-        return increment(increment);
+      case Update.Calculate change -> {
+        return calculate(change);
       }
       case Update.Touch touch -> {
         return touch(touch);
@@ -123,38 +123,27 @@ final class UpdateResolver {
     return touchedBytes > TOUCHED_BYTES ? Fault.TOO_LARGE : null;
   }
 
-  private @Nullable Fault increment(Update.Increment increment) {
-    if (own.isKnownLongerThan(increment.key(), LONGEST_NUMBER)) {
+  private @Nullable Fault calculate(Update.Calculate change) {
+    if (own.isKnownLongerThan(change.key(), Arithmetic.LONGEST_NUMBER)) {
       return Fault.NOT_A_NUMBER;
     }
-    VersionedValue found = own.get(increment.key());
-    OptionalLong before = found == null ? OptionalLong.of(0) : number(found.value());
-    if (before.isEmpty()) {
+    VersionedValue found = own.get(change.key());
+    OptionalLong before = ArithmeticCodec.number(found);
+    if (found != null && before.isEmpty()) {
       return Fault.NOT_A_NUMBER;
     }
-    long sum;
-    try {
-      sum = Math.addExact(before.getAsLong(), increment.delta());
-    } catch (ArithmeticException overflow) {
+    Arithmetic arithmetic = change.arithmetic();
+    if (arithmetic.overflows(before.orElse(0))) {
       return Fault.OVERFLOW;
+    } else if (arithmetic.excess(before.orElse(0)) != 0) {
+      return Fault.BOUND;
     }
-    long expiresAt = found == null ? expiresAt(increment) : found.expiresAt();
-    own.add(new WriteBatch.Put(increment.key(), Slice.utf8(Long.toString(sum)), expiresAt));
-    counters.add(sum);
+    long after = arithmetic.apply(before);
+    long expiresAt = found == null ? expiresAt(change) : found.expiresAt();
+    own.add(new WriteBatch.Put(change.key(), Slice.utf8(Long.toString(after)), expiresAt));
+    if (change.counted()) {
+      counters.add(after);
+    }
     return null;
-  }
-
-  /** Only the one way in which a number is written: which digits the JDK knows must not matter. */
-  private static OptionalLong number(Slice value) {
-    if (value.length() > LONGEST_NUMBER) {
-      return OptionalLong.empty();
-    }
-    String text = value.toUtf8();
-    try {
-      long number = Long.parseLong(text);
-      return Long.toString(number).equals(text) ? OptionalLong.of(number) : OptionalLong.empty();
-    } catch (NumberFormatException none) {
-      return OptionalLong.empty();
-    }
   }
 }

@@ -1,7 +1,12 @@
 package io.silkkv.raftsm.command;
 
+import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,6 +134,43 @@ public record Command(
             .anyMatch(update ->
                 update instanceof Update.Plain plain
                     && plain.mutation() instanceof WriteBatch.DeleteRange);
+  }
+
+  /**
+   * By key, the changes whose order among others of their kind does not matter: nobody learns their
+   * result, and the command changes their key in no other way.
+   */
+  public Map<Slice, Update.Calculate> commuting() {
+    if (updates.stream()
+        .noneMatch(each -> each instanceof Update.Calculate change && !change.counted())) {
+      return Map.of();
+    }
+    NavigableMap<Slice, Update.Calculate> alone = new TreeMap<>();
+    List<Update> others = new ArrayList<>();
+    mutations.mutations().forEach(mutation -> others.add(new Update.Plain(mutation)));
+    for (Update update : updates) {
+      if (!(update instanceof Update.Calculate change)
+          || change.counted()
+          || alone.put(change.key(), change) != null) {
+        others.add(update);
+      }
+    }
+    for (Update other : others) {
+      if (other instanceof Update.Plain(WriteBatch.DeleteRange range)) {
+        alone.subMap(range.start(), range.end()).clear();
+      } else {
+        alone.remove(other.key());
+      }
+    }
+    return alone;
+  }
+
+  /** Whether only nodes of feature level 10 can apply it. */
+  boolean needsArithmetic() {
+    return !updates.isEmpty()
+        && updates.stream()
+            .anyMatch(
+                each -> each instanceof Update.Calculate change && !change.isPlainIncrement());
   }
 
   /** Whether only nodes of feature level 9 can apply it. */

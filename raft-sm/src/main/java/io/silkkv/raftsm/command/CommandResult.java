@@ -60,7 +60,9 @@ public sealed interface CommandResult {
     NOT_A_NUMBER(1),
     OVERFLOW(2),
     /** The touches of the command would write too many bytes again. */
-    TOO_LARGE(3);
+    TOO_LARGE(3),
+    /** An increment would pass its bound. */
+    BOUND(4);
 
     private final int code;
 

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *           | version:u8 (8)  the same fields             (only with a step or origins)
  *           | version:u8 (9)  one of the others, compressed   ({@link EntryCompression})
  *           | version:u8 (10) the fields of 7             (only with what needs level 9)
+ *           | version:u8 (11) the fields of 7             (only with what needs level 10)
  * shard     = id:varint     (versions 1 to 3 are for the shard that has the group's number)
  * close     = flags:u8 (2, or 6 when settled)  client-id:16 bytes
  * command   = flags:u8 (bit 0: session)  [session]  count:varint  condition*  count:varint  mutation*
@@ -68,6 +69,7 @@ public final class EntryCodec {
   static final int EXTENDED_VERSION = 7;
   static final int STEP_VERSION = 8;
   static final int RANGES_VERSION = 10;
+  static final int ARITHMETIC_VERSION = 11;
 
   /** An entry of one command is at most this much longer than the command. */
   public static final int ENTRY_OVERHEAD_BYTES = 1 + 10 + 10 + 1 + 9 + 4;
@@ -163,8 +165,10 @@ public final class EntryCodec {
       RoutedCommand each = entry.commands().get(i);
       size = Math.addExact(size, encoded.get(i).length);
       shardBytes += varintSize(each.shardId());
-      if (each.command().needsOneKeySpace()) {
-        version = RANGES_VERSION;
+      if (each.command().needsArithmetic()) {
+        version = ARITHMETIC_VERSION;
+      } else if (each.command().needsOneKeySpace()) {
+        version = Math.max(version, RANGES_VERSION);
       } else if (each.command().isExtended()) {
         boolean older = each.command().step() == null && origins(each.command()) == null;
         version = Math.max(version, older ? EXTENDED_VERSION : STEP_VERSION);
@@ -225,7 +229,7 @@ public final class EntryCodec {
     }
     ByteReader in = new ByteReader(WHAT, bytes, bytes.length - 4);
     // The version decides how everything else is laid out, the checksum included.
-    int version = in.version(RANGES_VERSION);
+    int version = in.version(ARITHMETIC_VERSION);
     ByteReader tail = new ByteReader(WHAT, bytes, bytes.length);
     tail.skip(bytes.length - 4);
     if (tail.u32() != checksum(bytes, bytes.length - 4)) {

@@ -25,7 +25,8 @@ public sealed interface TransactionStep {
    * @param spans of all parts, in key order; or see {@link #rooted}
    * @param part index of this one
    * @param counters a bit for each of its increments, at its place among those of all parts
-   * @param reads keys to lock against writers, beside those of the conditions
+   * @param reads keys to lock against writers, beside those of the conditions; only logs of
+   *     releases before 0.7.0 have any
    * @param partCount of the attempt
    * @param places of the command's mutations and updates in the whole batch; null when the attempt
    *     wants no versions

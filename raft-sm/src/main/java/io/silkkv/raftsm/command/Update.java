@@ -2,6 +2,7 @@ package io.silkkv.raftsm.command;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.router.Arithmetic;
 
 /** An edit that depends on the shard's clock or data. Applying it yields a mutation or none. */
 public sealed interface Update {
@@ -41,14 +42,27 @@ public sealed interface Update {
   }
 
   /**
-   * Adds to the decimal number in a key, which keeps its TTL. An absent key counts as 0.
+   * Changes the decimal number in a key, which keeps its TTL.
    *
    * @param ttlMillis of a key that this creates; 0 for none
+   * @param counted whether the command's result has the new number. Only if not, the change
+   *     {@linkplain Command#commuting commutes}
    */
-  record Increment(Slice key, long delta, long ttlMillis) implements Update {
-    public Increment {
+  record Calculate(Slice key, Arithmetic arithmetic, long ttlMillis, boolean counted)
+      implements Update {
+    public Calculate {
       checkTtl(ttlMillis, 0);
     }
+
+    /** Whether nodes below feature level 10 can apply it. */
+    boolean isPlainIncrement() {
+      return counted && arithmetic.equals(Arithmetic.adding(arithmetic.operand()));
+    }
+  }
+
+  /** Adds to a number without a bound, and reports the sum. */
+  static Calculate increment(Slice key, long delta, long ttlMillis) {
+    return new Calculate(key, Arithmetic.adding(delta), ttlMillis, true);
   }
 
   /**

@@ -22,6 +22,7 @@ import java.util.List;
  *          | 7:u8 key                              (delete if expired)
  *          | 8:u8 key value                        (put that keeps the TTL)
  *          | 9:u8 key expires-at:varint sequence:varint    (7, with what the leader has read)
+ *          | 10:u8 key arithmetic ttl:varint counted:u8    ({@link ArithmeticCodec}; level 10)
  * </pre>
  */
 final class UpdateCodec {
@@ -51,8 +52,12 @@ final class UpdateCodec {
             out.u8(4).bytes(put.key()).bytes(put.value()).varint(put.ttlMillis());
         case Update.Replace put -> out.u8(8).bytes(put.key()).bytes(put.value());
         case Update.Touch touch -> out.u8(5).bytes(touch.key()).varint(touch.ttlMillis());
-        case Update.Increment add ->
-            out.u8(6).bytes(add.key()).u64(add.delta()).varint(add.ttlMillis());
+        case Update.Calculate add when add.isPlainIncrement() ->
+            out.u8(6).bytes(add.key()).u64(add.arithmetic().operand()).varint(add.ttlMillis());
+        case Update.Calculate change -> {
+          ArithmeticCodec.write(change.arithmetic(), out.u8(10).bytes(change.key()));
+          out.varint(change.ttlMillis()).u8(change.counted() ? 1 : 0);
+        }
         case Update.Expire expire when expire.expiresAt() != 0 ->
             out.u8(9).bytes(expire.key()).varint(expire.expiresAt()).varint(expire.sequence());
         case Update.Expire expire -> out.u8(7).bytes(expire.key());
@@ -79,10 +84,13 @@ final class UpdateCodec {
             switch (kind) {
               case 4 -> new Update.PutFor(in.bytes(), in.bytes(), in.varint());
               case 5 -> new Update.Touch(in.bytes(), in.varint());
-              case 6 -> new Update.Increment(in.bytes(), in.u64(), in.varint());
+              case 6 -> Update.increment(in.bytes(), in.u64(), in.varint());
               case 7 -> new Update.Expire(in.bytes());
               case 8 -> new Update.Replace(in.bytes(), in.bytes());
               case 9 -> new Update.Expire(in.bytes(), in.varint(), in.varint());
+              case 10 ->
+                  new Update.Calculate(
+                      in.bytes(), ArithmeticCodec.read(in), in.varint(), in.u8() != 0);
               default -> new Update.Plain(decodeMutation(kind, in));
             });
       }
@@ -109,8 +117,10 @@ final class UpdateCodec {
                 1 + bytes(put.key()) + bytes(put.value()) + varintSize(put.ttlMillis());
             case Update.Replace put -> 1 + bytes(put.key()) + bytes(put.value());
             case Update.Touch touch -> 1 + bytes(touch.key()) + varintSize(touch.ttlMillis());
-            case Update.Increment add ->
+            case Update.Calculate add when add.isPlainIncrement() ->
                 1 + bytes(add.key()) + Long.BYTES + varintSize(add.ttlMillis());
+            case Update.Calculate change ->
+                2 + bytes(change.key()) + ArithmeticCodec.BYTES + varintSize(change.ttlMillis());
             case Update.Expire expire when expire.expiresAt() != 0 ->
                 1
                     + bytes(expire.key())

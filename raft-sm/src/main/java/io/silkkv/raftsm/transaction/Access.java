@@ -8,10 +8,12 @@ import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.Update;
+import io.silkkv.router.Arithmetic.Operator;
 import io.silkkv.router.RangeTree;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -24,8 +26,24 @@ public record Access(List<Keys> keys) {
    * One key or a range.
    *
    * @param end behind the last key of a range; null for one key
+   * @param commuting of a write that {@linkplain Command#commuting commutes}; else null
    */
-  public record Keys(Slice first, @Nullable Slice end, boolean written) {
+  public record Keys(
+      Slice first, @Nullable Slice end, boolean written, @Nullable Operator commuting) {
+    public Keys(Slice first, @Nullable Slice end, boolean written) {
+      this(first, end, written, null);
+    }
+
+    /** Whether the order matters in which these and others use a common key. */
+    boolean conflictsWith(Keys other) {
+      return (written || other.written) && (commuting == null || commuting != other.commuting);
+    }
+
+    /** Together with another use of the same key. */
+    private Keys and(Keys other) {
+      return new Keys(first, end, written || other.written);
+    }
+
     boolean isEmpty() {
       return end != null && first.compareTo(end) >= 0;
     }
@@ -67,16 +85,28 @@ public record Access(List<Keys> keys) {
     List<Keys> keys = new ArrayList<>();
     command.conditions().forEach(condition -> keys.add(of(condition)));
     command.mutations().mutations().forEach(mutation -> keys.add(written(mutation)));
+    Map<Slice, Update.Calculate> commuting = command.commuting();
     for (Update update : command.updates()) {
+      Update.Calculate change = commuting.get(update.key());
       keys.add(
           update instanceof Update.Plain plain
               ? written(plain.mutation())
-              : new Keys(update.key(), null, true));
+              : new Keys(
+                  update.key(),
+                  null,
+                  true,
+                  change == null ? null : change.arithmetic().operator()));
     }
     if (command.step() instanceof TransactionStep.Prepare prepare) {
       keys.addAll(reading(prepare.reads()).keys());
     }
     return new Access(keys);
+  }
+
+  /** A read of the keys whose changes commute. */
+  public Access commutingAsRead() {
+    return reading(
+        keys.stream().filter(each -> each.commuting() != null).map(Keys::first).toList());
   }
 
   /** What a condition reads. */
@@ -110,23 +140,22 @@ public record Access(List<Keys> keys) {
 
   /** Tells which others would wait for locks on these keys. */
   public Predicate<Access> wouldBlock() {
-    NavigableMap<Slice, Boolean> written = new TreeMap<>();
-    RangeTree<Slice, Boolean> tree = new RangeTree<>(Slice::compareTo);
+    NavigableMap<Slice, Keys> points = new TreeMap<>();
+    RangeTree<Slice, Keys> tree = new RangeTree<>(Slice::compareTo);
     long number = 0;
     for (Keys each : keys) {
       Slice end = each.end();
       if (end == null) {
-        written.merge(each.first(), each.written(), Boolean::logicalOr);
+        points.merge(each.first(), each, Keys::and);
       } else if (!each.isEmpty()) {
-        tree = tree.with(new RangeTree.Item<>(each.first(), end, ++number, each.written()));
+        tree = tree.with(new RangeTree.Item<>(each.first(), end, ++number, each));
       }
     }
-    RangeTree<Slice, Boolean> ranges = tree;
+    RangeTree<Slice, Keys> ranges = tree;
     return other ->
         other.keys.stream()
-            .anyMatch(each -> {
-              Predicate<Boolean> blocks = exclusive -> exclusive || each.written();
-              return each.in(written).stream().anyMatch(blocks) || each.overlaps(ranges, blocks);
-            });
+            .anyMatch(each ->
+                each.in(points).stream().anyMatch(each::conflictsWith)
+                    || each.overlaps(ranges, each::conflictsWith));
   }
 }

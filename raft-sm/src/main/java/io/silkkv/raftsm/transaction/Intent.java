@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param session in which a commit is recorded; only the home part has one
  * @param reads keys that are locked against writers
  * @param ranges likewise
- * @param writes in order; their keys are locked against all
+ * @param writes in order; their keys are locked against all, but for changes that commute with them
  * @param counters see {@link CommandResult.Prepared}
  * @param expiresAt the first end of a TTL among the keys that were read; 0 for none
  * @param receipt null unless the attempt wants versions
@@ -183,6 +183,7 @@ public record Intent(
             case PUT -> write.value();
             // A touched key is absent only in a shard that was recovered with a loss.
             case TOUCH -> valueOf(write.key(), latest, stored);
+            case CALCULATE -> write.calculated(stored.apply(write.key()));
             case DELETE, DELETE_RANGE -> null;
           };
       if (write.kind() == PreparedWrite.Kind.DELETE_RANGE) {
@@ -302,6 +303,11 @@ public record Intent(
       bytes += write.key().length() + write.valueBytes();
     }
     return bytes;
+  }
+
+  /** Whether it has a change that commutes. */
+  public boolean commutes() {
+    return writes.stream().anyMatch(write -> write.arithmetic() != null);
   }
 
   /** Whether only nodes of feature level 9 can read it. */

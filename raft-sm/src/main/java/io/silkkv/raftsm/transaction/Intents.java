@@ -1,11 +1,13 @@
 package io.silkkv.raftsm.transaction;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
 import io.silkkv.raftsm.command.TransactionAttempt;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -142,6 +144,11 @@ public final class Intents {
   /** The shard's clock shows a time that readers do not see yet. */
   public void moveClock(long millis) {
     locks.lapse(millis);
+  }
+
+  /** The engine is about to get these. */
+  public void writing(List<WriteBatch.Mutation> mutations) {
+    locks.noteOvertakes(mutations);
   }
 
   /** The engine has all that was committed so far, so those who wait for its locks may go on. */

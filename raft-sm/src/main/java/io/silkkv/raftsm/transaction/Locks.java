@@ -2,10 +2,12 @@ package io.silkkv.raftsm.transaction;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.KeyInterval;
 import io.silkkv.raftsm.command.PartSpan;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.TransactionAttempt;
+import io.silkkv.router.Arithmetic;
 import io.silkkv.router.RangeTree;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The locks of a shard's intents: exclusive on what they write, shared on what they have read. Each
- * is on a key or on a range.
+ * is on a key or on a range. Changes that commute share a <em>commuting</em> lock, which keeps out
+ * readers and all other writers.
  *
  * <p>A reader asks <em>before</em> it reads the engine, and waits for the locks that it found then.
  * For readers a lock ends only once the engine has its commit. So they never miss a commit that was
- * acknowledged while it was still votes.
+ * acknowledged while it was still votes. Commuting locks ask more of a reader; see {@link
+ * Overtakes}.
  *
  * <p>An intent <em>lapses</em> when a key that it has read expires. Its commit must seem to come
  * before that, so all its locks are exclusive from then on.
@@ -49,6 +53,11 @@ public final class Locks {
   /** Those that the present entry has freed. */
   private final List<Holder> freed = new ArrayList<>();
 
+  private final Overtakes overtakes = new Overtakes();
+
+  /** How many holders have commuting locks. */
+  private int commuters;
+
   private volatile long lapsedAt;
 
   /** No holder lapses until the clock has passed this; 0 when none ever will. */
@@ -61,13 +70,15 @@ public final class Locks {
    * @param end behind the last such key; null when there is only one
    * @param spans see {@link Intent#spans}
    * @param released opens when it ends
+   * @param commuting whether changes that commute may share it
    */
   public record Held(
       Slice key,
       @Nullable Slice end,
       TransactionAttempt attempt,
       List<PartSpan> spans,
-      Latch released) {
+      Latch released,
+      boolean commuting) {
 
     /** The first key behind it. */
     public Slice behind() {
@@ -77,8 +88,18 @@ public final class Locks {
 
   /**
    * @param end null for one key
+   * @param change of a commuting lock; else null
    */
-  private record Lock(Slice key, @Nullable Slice end, Holder holder, boolean exclusive) {
+  private record Lock(
+      Slice key,
+      @Nullable Slice end,
+      Holder holder,
+      boolean exclusive,
+      @Nullable Arithmetic change) {
+    /** Together with another lock of its holder on the same key. */
+    Lock and(Lock other) {
+      return new Lock(key, end, holder, exclusive || other.exclusive, null);
+    }
 
     /** As far as it overlaps the keys. */
     Held against(Access.Keys keys) {
@@ -86,11 +107,12 @@ public final class Locks {
       Slice theirs = keys.end();
       Slice behind =
           end == null || theirs == null ? null : end.compareTo(theirs) <= 0 ? end : theirs;
-      return new Held(first, behind, holder.attempt, holder.spans, holder.released);
+      return new Held(first, behind, holder.attempt, holder.spans, holder.released, change != null);
     }
 
     boolean blocks(Access.Keys keys) {
-      return exclusive || keys.written() || holder.lapsed;
+      boolean commutes = change != null && change.operator() == keys.commuting();
+      return holder.lapsed || (!commutes && (exclusive || keys.written()));
     }
   }
 
@@ -103,6 +125,7 @@ public final class Locks {
     private List<RangeTree.Item<Slice, Lock>> ranges = List.of();
     private @Nullable SessionStamp session;
     private long expiresAt;
+    private boolean commutes;
     private boolean free;
     private volatile boolean lapsed;
 
@@ -126,6 +149,32 @@ public final class Locks {
   /** Changes before the engine hides a key that an intent has read. Reads across that are void. */
   public long lapsedAt() {
     return lapsedAt;
+  }
+
+  public Overtakes overtakes() {
+    return overtakes;
+  }
+
+  /** The changes that share the lock on a key; for the thread that applies. */
+  public List<Arithmetic> pendingOn(Slice key) {
+    List<Arithmetic> changes = new ArrayList<>();
+    for (Lock lock : byKey.getOrDefault(key, List.of())) {
+      if (lock.change != null && !lock.holder.free) {
+        changes.add(lock.change);
+      }
+    }
+    return changes;
+  }
+
+  /** Before the engine gets the mutations of an entry. */
+  void noteOvertakes(List<WriteBatch.Mutation> mutations) {
+    if (commuters > 0) {
+      mutations.stream()
+          .map(WriteBatch.Mutation::key)
+          .distinct()
+          .filter(key -> !pendingOn(key).isEmpty())
+          .forEach(overtakes::add);
+    }
   }
 
   /** What opens when the locks end that are in the way now. */
@@ -198,14 +247,15 @@ public final class Locks {
   /** Makes the locks of an attempt those of its intent. Those that stay are never missing. */
   void hold(Intent intent) {
     Holder holder = holders.computeIfAbsent(intent.attempt(), attempt -> new Holder(intent));
-    Map<Slice, Boolean> wanted = new HashMap<>();
-    intent.reads().forEach(key -> wanted.put(key, false));
+    Map<Slice, Lock> wanted = new HashMap<>();
+    intent.reads().forEach(key -> wanted.put(key, new Lock(key, null, holder, false, null)));
     List<RangeTree.Item<Slice, Lock>> ranges = new ArrayList<>();
     intent.ranges().forEach(range -> ranges.add(lock(range, holder, false)));
     for (PreparedWrite write : intent.writes()) {
       KeyInterval range = write.range();
       if (range == null) {
-        wanted.put(write.key(), true);
+        wanted.merge(
+            write.key(), new Lock(write.key(), null, holder, true, write.arithmetic()), Lock::and);
       } else {
         ranges.add(lock(range, holder, true));
       }
@@ -216,12 +266,17 @@ public final class Locks {
         replace(key, holder, null);
       }
     }
-    wanted.forEach(
-        (key, exclusive) -> replace(key, holder, new Lock(key, null, holder, exclusive)));
+    wanted.forEach((key, lock) -> replace(key, holder, lock));
+    setCommutes(holder, intent.commutes());
     holder.keys = wanted.keySet();
     holder.session = intent.session();
     holder.expiresAt = intent.expiresAt();
     nextLapse = Intent.earlier(nextLapse, holder.expiresAt);
+  }
+
+  private void setCommutes(Holder holder, boolean commutes) {
+    commuters += Boolean.compare(commutes, holder.commutes);
+    holder.commutes = commutes;
   }
 
   private RangeTree.Item<Slice, Lock> lock(KeyInterval range, Holder holder, boolean exclusive) {
@@ -229,7 +284,7 @@ public final class Locks {
         range.start(),
         range.end(),
         ++rangeNumber,
-        new Lock(range.start(), range.end(), holder, exclusive));
+        new Lock(range.start(), range.end(), holder, exclusive, null));
   }
 
   private void replaceRanges(Holder holder, List<RangeTree.Item<Slice, Lock>> ranges) {
@@ -263,6 +318,7 @@ public final class Locks {
     Holder holder = holders.remove(attempt);
     if (holder != null) {
       holder.free = true;
+      setCommutes(holder, false);
       freed.add(holder);
     }
   }

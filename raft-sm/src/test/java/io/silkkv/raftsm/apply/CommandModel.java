@@ -186,12 +186,13 @@ public final class CommandModel {
       write(new WriteBatch.Put(key, found.value(), expiresAt));
     } else if (update instanceof Update.Expire && found == null && data.containsKey(key)) {
       write(new WriteBatch.Delete(key));
-    } else if (update instanceof Update.Increment increment) {
+    } else if (update instanceof Update.Calculate increment) {
       String text = found == null ? "0" : found.value().toUtf8();
       if (!text.matches("0|-?[1-9][0-9]*")) {
         return Fault.NOT_A_NUMBER;
       }
-      BigInteger sum = new BigInteger(text).add(BigInteger.valueOf(increment.delta()));
+      BigInteger sum =
+          new BigInteger(text).add(BigInteger.valueOf(increment.arithmetic().operand()));
       if (sum.bitLength() > 63) {
         return Fault.OVERFLOW;
       }

@@ -169,8 +169,7 @@ class RangeConditionTest {
         Command.updating(
                 new SessionStamp(new UUID(1, 1), 1, 1),
                 List.of(),
-                List.of(
-                    new Update.Increment(A, 7, 0), new Update.Touch(Z, 9), new Update.Touch(A, 9)))
+                List.of(Update.increment(A, 7, 0), new Update.Touch(Z, 9), new Update.Touch(A, 9)))
             .reportingTouches();
 
     Written first = (Written) apply(write);

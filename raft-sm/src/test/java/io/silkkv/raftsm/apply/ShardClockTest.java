@@ -84,7 +84,7 @@ class ShardClockTest {
         List.of(
             new Update.PutFor(key, Slice.utf8("v"), 9),
             new Update.Touch(key, 8),
-            new Update.Increment(key, -1, 7),
+            Update.increment(key, -1, 7),
             new Update.Expire(key));
     Command command = Command.updating(null, List.of(), updates).at(new TimeStamp(1, 0, 3));
     assertThat(HexFormat.of().formatHex(EntryCodec.encode(command)))

@@ -39,7 +39,7 @@ class ShardStateTest {
 
   @Test
   void aNewerOrCutStateIsRefused() {
-    assertThatThrownBy(() -> decode("0a00")).hasMessageContaining("format version 10");
+    assertThatThrownBy(() -> decode("0b00")).hasMessageContaining("format version 11");
     assertThatThrownBy(() -> decode("04026d")).isInstanceOf(EntryFormatException.class);
   }
 

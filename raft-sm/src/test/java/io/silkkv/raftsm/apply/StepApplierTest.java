@@ -40,6 +40,8 @@ import io.silkkv.raftsm.shard.TestTable;
 import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.Locks;
+import io.silkkv.router.Arithmetic;
+import io.silkkv.router.Arithmetic.Operator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,6 +78,110 @@ class StepApplierTest {
     assertThat(shard.apply(inquire(FIRST, 0))).as("the commit marker").isEqualTo(YES);
     shard.apply(step(new Forget(List.of(FIRST), key("b"))));
     assertThat(shard.state.intents().isEmpty()).isTrue();
+  }
+
+  @Test
+  void changesThatCommuteShareALockAgainstAllOthers() {
+    assertThat(shard.apply(budgeted(FIRST, adding(1, 100)))).isEqualTo(YES);
+    assertThat(shard.apply(budgeted(SECOND, adding(10, 100)))).isEqualTo(YES);
+    assertThat(shard.apply(write(adding(20, 100)))).isInstanceOf(Applied.class);
+
+    assertThat(shard.blocksReader("b")).isTrue();
+    assertThat(
+            shard.applyAll(
+                write(put("b", "0")),
+                write(Update.increment(key("b"), 1, 0)),
+                write(blind(Operator.MAX, 1, Long.MAX_VALUE, 0)),
+                write(adding(1, 100), adding(1, 100)),
+                check(absent("b")),
+                prepare(
+                    attempt(12),
+                    0,
+                    null,
+                    List.of(new Condition.Present(key("b"))),
+                    adding(1, 100))))
+        .containsOnly(LOCKED);
+
+    shard.applyAll(commit(SECOND, "b"), commit(FIRST, "b"), commit(FIRST, "b"));
+    assertThat(shard.number("b")).isEqualTo(31);
+    assertThat(shard.blocksReader("b")).isFalse();
+  }
+
+  @Test
+  void aReaderLearnsThatItsKeyWasWrittenWhileAnEarlierChangeWasPending() {
+    long mark = shard.locks().overtakes().mark();
+    shard.applyAll(budgeted(FIRST, adding(1, 100)), budgeted(SECOND, adding(1, 100)));
+    shard.apply(commit(SECOND, "b"));
+    long later = shard.locks().overtakes().mark();
+    shard.apply(commit(FIRST, "b"));
+
+    assertThat(shard.locks().overtakes().since(mark, () -> Access.reading(key("a"), key("c"))))
+        .isTrue();
+    assertThat(shard.locks().overtakes().since(mark, () -> Access.reading(List.of(key("c")))))
+        .isFalse();
+    assertThat(shard.locks().overtakes().since(later, () -> Access.reading(List.of(key("b")))))
+        .isFalse();
+  }
+
+  @Test
+  void aBoundDecidesOnlyWhatNoEndOfThePendingChangesCanAlter() {
+    shard.apply(write(put("b", "8")));
+    assertThat(shard.apply(budgeted(FIRST, adding(1, 10)))).isEqualTo(YES);
+    assertThat(shard.apply(budgeted(SECOND, adding(-3, 10)))).isEqualTo(YES);
+
+    assertThat(shard.apply(budgeted(attempt(12), adding(2, 10))))
+        .as("it may fit")
+        .isEqualTo(LOCKED);
+    assertThat(shard.apply(write(adding(2, Long.MAX_VALUE))))
+        .as("it may take their room")
+        .isEqualTo(LOCKED);
+    assertThat(shard.apply(budgeted(attempt(13), adding(6, 10))))
+        .isEqualTo(new CommandResult.Rejected(0, CommandResult.Fault.BOUND));
+    assertThat(shard.apply(budgeted(attempt(14), adding(1, 10)))).isEqualTo(YES);
+  }
+
+  @Test
+  void aSecondCopyOfACallWaitsForTheFirstThoughTheyWouldCommute() {
+    Update change = adding(1, 100);
+    assertThat(shard.apply(prepare(FIRST, 0, CALL, List.of(), change))).isEqualTo(YES);
+
+    assertThat(
+            shard.applyAll(
+                prepare(SECOND, 0, CALL, List.of(), change),
+                Command.updating(CALL, List.of(), List.of(change))))
+        .containsOnly(LOCKED);
+  }
+
+  @Test
+  void pendingChangesCannotOverflowTogether() {
+    assertThat(shard.apply(budgeted(FIRST, adding(Long.MAX_VALUE, Long.MAX_VALUE)))).isEqualTo(YES);
+
+    assertThat(shard.apply(budgeted(SECOND, adding(1, Long.MAX_VALUE)))).isEqualTo(LOCKED);
+  }
+
+  @Test
+  void theChangeThatGivesAKeyItsTtlCommutesWithNone() {
+    Update timed = blind(Operator.ADD, 1, 100, 50);
+    assertThat(shard.apply(budgeted(FIRST, timed))).isEqualTo(YES);
+    assertThat(shard.apply(budgeted(SECOND, adding(1, 100)))).isEqualTo(LOCKED);
+    shard.apply(commit(FIRST, "b"));
+
+    assertThat(shard.applyAll(budgeted(SECOND, timed), budgeted(attempt(12), timed)))
+        .containsOnly(YES);
+    shard.applyAll(commit(attempt(12), "b"), commit(SECOND, "b"));
+    assertThat(shard.number("b")).isEqualTo(3);
+    assertThat(shard.ttls).containsEntry(key("b"), 50L);
+  }
+
+  @Test
+  void pendingChangesOutliveARestartASplitAndAMerge() {
+    shard.applyAll(budgeted(FIRST, adding(4, 10)), budgeted(SECOND, adding(5, 10)));
+
+    Shard right = shard.split("d");
+    Shard merged = shard.mergedWith(right);
+    assertThat(merged.apply(budgeted(attempt(12), adding(2, 10)))).isEqualTo(LOCKED);
+    merged.applyAll(commit(FIRST, "b"), commit(SECOND, "b"));
+    assertThat(merged.number("b")).isEqualTo(9);
   }
 
   @Test
@@ -155,7 +261,7 @@ class StepApplierTest {
 
   @Test
   void theHomePartRemembersTheCountersOfAllParts() {
-    Command add = Command.updating(CALL, List.of(), List.of(new Update.Increment(key("b"), 5, 0)));
+    Command add = Command.updating(CALL, List.of(), List.of(Update.increment(key("b"), 5, 0)));
     assertThat(
             shard.apply(add.as(new Prepare(FIRST, SPANS, 0, 0b10, List.of(), Prepare.Mode.CAPPED))))
         .isEqualTo(new Prepared(Map.of(1, 5L)));
@@ -449,7 +555,7 @@ class StepApplierTest {
             CALL,
             List.of(absent("c")),
             List.of(
-                new Update.Increment(key("b"), 5, 9),
+                Update.increment(key("b"), 5, 9),
                 new Update.Plain(new WriteBatch.Delete(key("f")))));
     shard.applyAll(
         all.as(new Prepare(FIRST, SPANS, 0, 1, List.of(), Prepare.Mode.CAPPED)),
@@ -509,6 +615,19 @@ class StepApplierTest {
     return Command.updating(null, List.of(), List.of(updates));
   }
 
+  private static Update blind(Operator operator, long operand, long most, long ttlMillis) {
+    return new Update.Calculate(
+        key("b"), new Arithmetic(operator, operand, Long.MIN_VALUE, most), ttlMillis, false);
+  }
+
+  private static Update adding(long delta, long most) {
+    return blind(Operator.ADD, delta, most, 0);
+  }
+
+  private static TransactionAttempt attempt(int number) {
+    return new TransactionAttempt(1, number, 0);
+  }
+
   private static Command check(Condition condition) {
     return Command.updating(null, List.of(condition), List.of());
   }
@@ -537,7 +656,7 @@ class StepApplierTest {
 
   private static Command deciding(
       TransactionAttempt attempt, @Nullable SessionStamp session, long delta) {
-    return Command.updating(session, List.of(), List.of(new Update.Increment(key("b"), delta, 0)))
+    return Command.updating(session, List.of(), List.of(Update.increment(key("b"), delta, 0)))
         .as(new Prepare(attempt, SPANS, 0, 1, List.of(), Prepare.Mode.DECIDING));
   }
 
@@ -608,6 +727,10 @@ class StepApplierTest {
 
     boolean blocksReader(String key) {
       return !locks().inTheWayOf(Access.reading(List.of(key(key)))).isEmpty();
+    }
+
+    long number(String key) {
+      return Long.parseLong(engine.get(key(key)).value().toUtf8());
     }
 
     List<String> keys() {

@@ -66,7 +66,7 @@ class UpdateResolverTest {
         };
     List<Command> commands =
         List.of(
-            Command.updating(null, List.of(), List.of(new Update.Increment(KEY, 1, 0))),
+            Command.updating(null, List.of(), List.of(Update.increment(KEY, 1, 0))),
             Command.updating(
                 null, List.of(new Condition.ValueEquals(Slice.utf8("other"), KEY)), List.of()),
             Command.updating(
@@ -105,7 +105,7 @@ class UpdateResolverTest {
   @ParameterizedTest
   @ValueSource(strings = {"", " 1", "+1", "01", "-0", "1.0", "\u0661", "9223372036854775808"})
   void onlyPlainDecimalTextIsANumber(String text) {
-    Command add = Command.updating(null, List.of(), List.of(new Update.Increment(KEY, 1, 0)));
+    Command add = Command.updating(null, List.of(), List.of(Update.increment(KEY, 1, 0)));
     assertThat(apply(Slice.utf8(text), add))
         .containsExactly(new CommandResult.Rejected(0, Fault.NOT_A_NUMBER));
     assertThat(store.applied().sequence()).isEqualTo(1);

@@ -206,12 +206,12 @@ class EntryCodecTest {
   @Test
   void anEntryOfANewerReleaseIsNamed() {
     byte[] entry = Entries.encode(1, 0, List.of());
-    entry[0] = 11;
+    entry[0] = 12;
 
     assertThatThrownBy(() -> Entries.decode(entry))
         .isInstanceOfSatisfying(
             EntryFormatException.class, e -> assertThat(e.fault()).isEqualTo(Fault.TOO_NEW))
-        .hasMessageContaining("format version 11")
+        .hasMessageContaining("format version 12")
         .hasMessageContaining("use a newer SilkKV");
   }
 

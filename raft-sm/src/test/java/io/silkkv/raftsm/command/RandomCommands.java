@@ -69,7 +69,7 @@ public final class RandomCommands {
     return switch (random.nextInt(6)) {
       case 0 -> new Update.PutFor(key(random), value(random), ttl);
       case 1 -> new Update.Touch(key(random), ttl);
-      case 2 -> new Update.Increment(key(random), delta, random.nextBoolean() ? ttl : 0);
+      case 2 -> Update.increment(key(random), delta, random.nextBoolean() ? ttl : 0);
       case 3 -> new Update.Replace(key(random), value(random));
       default -> new Update.Expire(key(random));
     };

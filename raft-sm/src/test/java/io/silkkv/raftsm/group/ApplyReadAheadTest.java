@@ -167,7 +167,7 @@ class ApplyReadAheadTest {
       case VALUE -> putIf(new Condition.ValueEquals(key(i), value(i)));
       case REPLACE -> updating(new Update.Replace(key(i), Slice.utf8("1")));
       case TOUCH -> updating(new Update.Touch(key(i), 1_000));
-      case INCREMENT -> updating(new Update.Increment(key(i - i % 2), 1, 0));
+      case INCREMENT -> updating(Update.increment(key(i - i % 2), 1, 0));
       case EXPIRE -> updating(new Update.Expire(key(i)));
       case PREPARE ->
           command(Kind.TOUCH, i)

@@ -650,8 +650,8 @@ public final class Setting<T> extends Declaration<T> {
       of(
           "views.max",
           count(1),
-          "256",
-          "Maximum number of open views and snapshot scans per node. The node keeps up to 64 times as many pinned shards for them.");
+          "4096",
+          "Maximum number of open views, snapshots and snapshot scans per node. A transaction has a view while it reads more than one key. The node keeps up to 16 times as many pinned shards for them.");
   public static final Setting<Long> VIEWS_HELD_BYTES =
       of(
           "views.held-bytes",

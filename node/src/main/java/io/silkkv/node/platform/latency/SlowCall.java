@@ -78,6 +78,7 @@ public record SlowCall(
       case BATCH_GET -> call.getBatchGet().getKeysList();
       case WRITE -> Routing.keys(call.getWrite()).distinct().toList();
       case SCAN -> List.of(call.getScan().getStart());
+      case ESTIMATE -> List.of(call.getEstimate().getRange().getStart());
       case COMMIT -> Routing.keys(call.getCommit()).distinct().toList();
       case SNAPSHOT_GET -> call.getSnapshotGet().getKeysList();
       case PART -> Routing.keys(call.getPart().getWrite()).distinct().toList();

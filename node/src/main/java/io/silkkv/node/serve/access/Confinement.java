@@ -141,7 +141,8 @@ public final class Confinement {
       case SNAPSHOT_GET -> call.getSnapshotGet().getKeysList().stream();
       case WRITE -> Routing.keys(call.getWrite());
       case COMMIT -> Routing.keys(call.getCommit());
-      case SCAN, OPEN_VIEW, RELEASE_VIEW, READ_INDEX, PART, PIN, CALL_NOT_SET -> Stream.empty();
+      case SCAN, ESTIMATE, OPEN_VIEW, RELEASE_VIEW, READ_INDEX, PART, PIN, CALL_NOT_SET ->
+          Stream.empty();
     };
   }
 }

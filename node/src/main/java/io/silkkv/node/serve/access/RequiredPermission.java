@@ -33,7 +33,7 @@ enum RequiredPermission {
     need(PUBLIC, "grpc.health.v1.Health", "Check", "Watch");
     need(PUBLIC, "grpc.reflection.v1.ServerReflection", "ServerReflectionInfo");
     need(USER, "silkkv.v1.Kv", "Get", "BatchGet", "Write", "Scan", "Stream");
-    need(USER, "silkkv.v1.Kv", "Commit", "SnapshotGet", "OpenView", "ReleaseView");
+    need(USER, "silkkv.v1.Kv", "Commit", "SnapshotGet", "OpenView", "ReleaseView", "Estimate");
     need(USER, "silkkv.v1.Watch", "Stream");
     need(NODE, "silkkv.v1.History", "Keep", "Read");
     need(USER, "silkkv.v1.Admin", "GetShardMap");

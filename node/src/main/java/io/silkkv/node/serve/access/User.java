@@ -3,8 +3,10 @@ package io.silkkv.node.serve.access;
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KeyText;
+import io.silkkv.router.Routing;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.Condition;
+import io.silkkv.v1.KeyRange;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.PrefixGrant;
 import io.silkkv.v1.StreamCall;
@@ -96,12 +98,18 @@ record User(
       case COMMIT -> toWrite(call.getCommit());
       case SNAPSHOT_GET -> first(call.getSnapshotGet().getKeysList(), this::toRead);
       case READ_INDEX, PART, PIN -> lacks(RequiredPermission.NODE);
-      case OPEN_VIEW, RELEASE_VIEW, CALL_NOT_SET -> null;
+      case OPEN_VIEW -> first(call.getOpenView().getRangesList(), this::toScan);
+      case ESTIMATE -> toScan(call.getEstimate().getRange());
+      case RELEASE_VIEW, CALL_NOT_SET -> null;
     };
   }
 
   private @Nullable String toRead(ByteString key) {
     return readable.contains(key) ? null : "read on key " + KeyText.show(key);
+  }
+
+  private @Nullable String toScan(KeyRange range) {
+    return toScan(range.getStart(), range.getEnd());
   }
 
   /** What remains of a scan after its last key may be an empty range. */
@@ -144,7 +152,8 @@ record User(
       case EXPIRING_PUT -> toChange(mutation.getExpiringPut().getKey());
       case PUT_KEEPING_TTL -> toChange(mutation.getPutKeepingTtl().getKey());
       case TOUCH -> toUpdate(mutation.getTouch().getKey(), "a touch");
-      case INCREMENT -> toUpdate(mutation.getIncrement().getKey(), "an increment");
+      case INCREMENT, BOUNDED_INCREMENT -> toUpdate(Routing.key(mutation), "an increment");
+      case MAX, MIN -> toUpdate(Routing.key(mutation), "a max or min");
       case KIND_NOT_SET -> null;
     };
   }

@@ -5,9 +5,13 @@ import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.TransactionAttempt;
 import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.PreparedWrite;
+import io.silkkv.router.Arithmetic;
 import io.silkkv.v1.ImageVotes;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** The file of an image that holds its {@link ImageVotes}. */
@@ -31,9 +35,36 @@ public final class VotesFile {
               parts.stream().filter(part -> part < Long.SIZE).mapToLong(part -> 1L << part).sum())
           .addAllFurtherParts(parts.stream().filter(part -> part >= Long.SIZE).toList())
           .setCommitted(intent.committed())
-          .addAllWrites(intent.mutations(view::stored).stream().map(VotesFile::write).toList());
+          .addAllWrites(writes(intent, view));
     }
     return votes.build();
+  }
+
+  private static List<ImageVotes.Write> writes(Intent intent, ReadView view) {
+    List<WriteBatch.Mutation> mutations = intent.mutations(view::stored);
+    List<ImageVotes.Write> writes = new ArrayList<>();
+    for (PreparedWrite prepared : intent.writes()) {
+      ImageVotes.Write write = write(mutations.get(writes.size()));
+      Arithmetic change = prepared.arithmetic();
+      writes.add(
+          change == null
+              ? write
+              : commuting(write, change, prepared.numberIn(view.stored(prepared.key()))));
+    }
+    return writes;
+  }
+
+  /** Its result depends on which of the other votes on its key commit. */
+  private static ImageVotes.Write commuting(
+      ImageVotes.Write put, Arithmetic change, OptionalLong number) {
+    ImageVotes.Write.Builder write = put.toBuilder().clearValue();
+    number.ifPresent(before -> write.setValue(ByteString.copyFromUtf8(Long.toString(before))));
+    return (switch (change.operator()) {
+          case ADD -> write.setAdd(change.operand());
+          case MAX -> write.setMax(change.operand());
+          case MIN -> write.setMin(change.operand());
+        })
+        .build();
   }
 
   private static ByteString name(TransactionAttempt attempt) {

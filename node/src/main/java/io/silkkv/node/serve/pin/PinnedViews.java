@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PinnedViews implements AutoCloseable {
   /** So many pins may be parts for each view that is allowed. */
-  private static final int PARTS_PER_VIEW = 64;
+  private static final int PARTS_PER_VIEW = 16;
 
   private final ViewOptions options;
   private final LongSupplier nanoTime;
@@ -85,6 +85,11 @@ public final class PinnedViews implements AutoCloseable {
     view.close();
     refused.increment();
     return false;
+  }
+
+  /** How many views and snapshot scans are open. */
+  public synchronized int count() {
+    return views.size() - parts;
   }
 
   /** Gives a view that is taken another id, and returns that. */

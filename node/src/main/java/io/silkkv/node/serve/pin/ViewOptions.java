@@ -12,7 +12,7 @@ import java.time.Duration;
  */
 public record ViewOptions(Duration lease, int maxViews, long heldBytes) {
   /** What a node uses unless it is told otherwise. */
-  public static final ViewOptions DEFAULT = new ViewOptions(Duration.ofSeconds(30), 256, 1L << 30);
+  public static final ViewOptions DEFAULT = new ViewOptions(Duration.ofSeconds(30), 4096, 1L << 30);
 
   /** Checks that nothing is bounded by zero. */
   public ViewOptions {

@@ -111,8 +111,11 @@ record CallGuard(
       case WRITE -> call.toBuilder().setWrite(bind(call.getWrite(), user)).build();
       case COMMIT -> call.toBuilder().setCommit(bind(call.getCommit(), user)).build();
       case SCAN, OPEN_VIEW, RELEASE_VIEW -> naming(call, user);
-      case BATCH_GET -> call.getBatchGet().hasView() ? naming(call, user) : call;
-      case GET, SNAPSHOT_GET, PART, PIN, READ_INDEX, CALL_NOT_SET -> call;
+      case BATCH_GET ->
+          call.getBatchGet().hasView() || call.getBatchGet().getOpenView()
+              ? naming(call, user)
+              : call;
+      case GET, SNAPSHOT_GET, ESTIMATE, PART, PIN, READ_INDEX, CALL_NOT_SET -> call;
     };
   }
 

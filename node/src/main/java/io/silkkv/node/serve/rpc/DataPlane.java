@@ -35,6 +35,7 @@ import io.silkkv.node.serve.rpc.commit.TransactionPath;
 import io.silkkv.node.serve.rpc.count.CallCounters;
 import io.silkkv.node.serve.rpc.count.CallWaits;
 import io.silkkv.node.serve.rpc.read.CacheMirror;
+import io.silkkv.node.serve.rpc.read.EstimatePath;
 import io.silkkv.node.serve.rpc.read.FollowerReadTotals;
 import io.silkkv.node.serve.rpc.read.GetPath;
 import io.silkkv.node.serve.rpc.read.PinPath;
@@ -222,14 +223,15 @@ public final class DataPlane implements AutoCloseable {
         new StepProposer(locator, forwarder, work, locks, loads.hotKeys(), transactions.budget());
     WritePath steps = new WritePath(replicas, forwarder, work, loads, step);
     PinCalls pinCalls = new PinCalls(this::dispatch, locator::map, threads, loop, window(options));
-    ViewPath wide = new ViewPath(views, pinCalls, forwarder, work);
+    ViewPath wide = new ViewPath(limits, views, pinCalls, forwarder, work);
     return new RequestPath.Branches(
         new GetPath(limits, locator, reads, work, mirror.recent(), threads.loops()),
         new ScanPath(limits, reads, work, new ScanPages(options, nanoTime), views, wide, forwarder),
         new TransactionPath(limits, locator, writes, steps, work, transactions, inner),
-        new PinnedGets(limits, views, wide, forwarder, work),
+        new PinnedGets(limits, reads, views, wide, forwarder, work),
         wide,
         new PinPath(reads, work, locks, views, holds, forwarder),
+        new EstimatePath(limits, reads, work, pinCalls),
         holds);
   }
 

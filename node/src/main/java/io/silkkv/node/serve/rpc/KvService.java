@@ -14,6 +14,8 @@ import io.silkkv.node.serve.rpc.count.CallCounters;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.EstimateRequest;
+import io.silkkv.v1.EstimateResponse;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.KvGrpc;
@@ -91,6 +93,11 @@ final class KvService extends KvGrpc.KvImplBase {
   public void releaseView(ReleaseViewRequest request, StreamObserver<ReleaseViewResponse> out) {
     unary(
         StreamCall.newBuilder().setReleaseView(request).build(), out, StreamReply::getReleaseView);
+  }
+
+  @Override
+  public void estimate(EstimateRequest request, StreamObserver<EstimateResponse> out) {
+    unary(StreamCall.newBuilder().setEstimate(request).build(), out, StreamReply::getEstimate);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.silkkv.node.serve.rpc.call.StreamCalls;
 import io.silkkv.node.serve.rpc.commit.TransactionPath;
 import io.silkkv.node.serve.rpc.count.CallCounters;
 import io.silkkv.node.serve.rpc.count.CallWaits;
+import io.silkkv.node.serve.rpc.read.EstimatePath;
 import io.silkkv.node.serve.rpc.read.GetPath;
 import io.silkkv.node.serve.rpc.read.PinPath;
 import io.silkkv.node.serve.rpc.read.PinnedGets;
@@ -50,6 +51,7 @@ final class RequestPath {
       PinnedGets pinnedGets,
       ViewPath views,
       PinPath pins,
+      EstimatePath estimates,
       WriteHolds holds) {}
 
   RequestPath(
@@ -155,7 +157,7 @@ final class RequestPath {
     switch (call.call().getCallCase()) {
       case GET -> branches.gets().get(call);
       case BATCH_GET -> {
-        if (call.call().getBatchGet().hasView()) {
+        if (call.call().getBatchGet().hasView() || call.call().getBatchGet().getOpenView()) {
           branches.pinnedGets().batchGet(call);
         } else {
           branches.gets().batchGet(call);
@@ -167,13 +169,8 @@ final class RequestPath {
       case OPEN_VIEW -> branches.views().open(call);
       case PIN -> branches.pins().step(call);
       case READ_INDEX -> branches.gets().readIndex(call);
-      case SNAPSHOT_GET -> {
-        if (call.call().getSnapshotGet().hasView()) {
-          call.fail(CallErrors.badField("view", "SnapshotGet takes none: use BatchGet"));
-        } else {
-          branches.transactions().snapshotGet(call);
-        }
-      }
+      case SNAPSHOT_GET -> branches.pinnedGets().snapshotGet(call);
+      case ESTIMATE -> branches.estimates().estimate(call);
       case PART -> branches.transactions().part(call);
       case CALL_NOT_SET ->
           call.fail(

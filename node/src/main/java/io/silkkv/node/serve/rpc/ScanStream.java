@@ -73,7 +73,7 @@ final class ScanStream {
     this.counters = counters;
     this.out = out;
     this.next = request;
-    this.borrowsView = request.hasView();
+    this.borrowsView = request.hasView() || request.getOpenView();
     this.requestBytes = request.getSerializedSize();
   }
 

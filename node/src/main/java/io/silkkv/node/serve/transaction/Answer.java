@@ -3,7 +3,6 @@ package io.silkkv.node.serve.transaction;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.ResultCodec;
-import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.StreamReply;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +20,10 @@ public sealed interface Answer {
     }
   }
 
-  /** The values of keys. */
-  record Read(BatchGetResponse values) implements Answer {}
-
   /** No result. The error tells whether there may be one in the log. */
   record Failed(ErrorDetail error) implements Answer {}
 
   static Answer of(StreamReply reply) {
-    if (reply.hasBatchGet()) {
-      return new Read(reply.getBatchGet());
-    }
     if (!reply.hasPart()) {
       return new Failed(reply.getError());
     }

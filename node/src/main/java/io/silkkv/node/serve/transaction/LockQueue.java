@@ -10,6 +10,7 @@ import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Latch;
+import io.silkkv.raftsm.transaction.Locks;
 import io.silkkv.raftsm.transaction.Locks.Held;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -92,6 +93,17 @@ public final class LockQueue {
           latches.forEach(latch -> latch.leave(opened));
         },
         threads.current());
+  }
+
+  /**
+   * Makes younger prepares yield to a read, so that the commuting locks on its keys run out.
+   *
+   * @return ends that
+   */
+  public Runnable holdBack(long shardId, Access read, long beganNanos) {
+    Place place = queues.placeOf(shardId, read, beganNanos);
+    place.enter();
+    return place::leave;
   }
 
   /** Whether the locks of a prepare would be in the way of an older write that waits. */
@@ -204,11 +216,19 @@ public final class LockQueue {
           logged,
           result -> {
             if (result instanceof CommandResult.Locked) {
-              advanceAfter(List.of());
+              advanceAfter(undecidedBy());
             } else {
               outcome.complete(new Outcome.Logged(result));
             }
           });
+    }
+
+    /** A change that no lock blocks has met pending ones, on whose end its bound depends. */
+    private List<Latch> undecidedBy() {
+      Locks locks = replica.locks();
+      return locks.inTheWayOf(place.access()).isEmpty()
+          ? locks.inTheWayOf(place.access().commutingAsRead())
+          : List.of();
     }
 
     private void advanceAfter(List<Latch> latches) {

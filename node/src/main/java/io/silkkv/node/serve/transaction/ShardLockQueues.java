@@ -51,7 +51,7 @@ final class ShardLockQueues {
     return !queues.containsKey(shardId);
   }
 
-  /** The place of a write that takes no locks; not yet in the queue. */
+  /** The place of a read, or of a write that takes no locks; not yet in the queue. */
   Place placeOf(long shardId, Access write, long beganNanos) {
     return new Place(shardId, write, beganNanos, false, other -> false, other -> false);
   }

@@ -46,7 +46,6 @@ final class TransactionPlan {
    *
    * @param mutations the indexes of its mutations in the whole request, increasing
    * @param conditions likewise
-   * @param reads keys that are only to be locked
    * @param sharesShard whether its shard has further parts
    */
   record Part(
@@ -55,7 +54,6 @@ final class TransactionPlan {
       List<Integer> mutations,
       List<Integer> conditions,
       long counters,
-      List<Slice> reads,
       boolean sharesShard) {
 
     /** A vote of this part, in terms of the whole request. */
@@ -104,8 +102,8 @@ final class TransactionPlan {
   }
 
   /**
-   * The part that should vote last, so that its counters need no lock: the only one with
-   * increments. -1 when there is none.
+   * The part that should vote last, so that its counters need no lock: the only one with increments
+   * whose results are wanted. -1 when there is none.
    */
   int decider() {
     return decider;
@@ -137,7 +135,7 @@ final class TransactionPlan {
   Prepare prepare(TransactionAttempt attempt, int index, boolean decides) {
     Part part = parts.get(index);
     Prepare.Mode mode = decides ? Prepare.Mode.DECIDING : Prepare.Mode.BUDGETED;
-    Prepare step = new Prepare(attempt, spans, index, part.counters(), part.reads(), mode);
+    Prepare step = new Prepare(attempt, spans, index, part.counters(), List.of(), mode);
     Prepare sized = rooted ? step.rooted() : step;
     return wantsVersions() ? sized.placed(part.mutations()) : sized;
   }
@@ -162,11 +160,6 @@ final class TransactionPlan {
 
   private long spanBytes() {
     return spans.stream().mapToLong(PartSpan::bytes).sum();
-  }
-
-  /** How many keys are only to be locked. */
-  long reads() {
-    return parts.stream().mapToLong(part -> part.reads().size()).sum();
   }
 
   static Slice slice(ByteString key) {

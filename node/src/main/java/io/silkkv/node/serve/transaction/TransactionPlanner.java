@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.KeyInterval;
 import io.silkkv.raftsm.command.PartSpan;
+import io.silkkv.router.Arithmetic;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
@@ -64,7 +65,7 @@ final class TransactionPlanner {
     for (int i = 0; i < request.getMutationsCount(); i++) {
       Mutation mutation = request.getMutations(i);
       planner.add(i, mutation);
-      if (mutation.hasIncrement()) {
+      if (Arithmetic.hasCounter(request, mutation)) {
         planner.of(Routing.key(mutation)).counters |= counter;
         counter <<= 1;
       }
@@ -79,18 +80,12 @@ final class TransactionPlanner {
     if (session != null) {
       home.write.setSession(session);
     }
+    planner.byStart.values().forEach(part -> part.write.setSkipCounters(request.getSkipCounters()));
     boolean exact = !request.getSkipVersions();
     return planner.spareBytes < 0
         ? null
         : planner.plan(
             new TransactionPlan.Options(writes, session, TransactionPlan.slice(homeKey), exact));
-  }
-
-  static TransactionPlan ofReads(ShardMap map, List<ByteString> keys) {
-    TransactionPlanner planner = new TransactionPlanner(map, Collections.emptyNavigableSet());
-    keys.stream().distinct().forEach(key -> planner.of(key).reads.add(TransactionPlan.slice(key)));
-    return planner.plan(
-        new TransactionPlan.Options(false, null, TransactionPlan.slice(keys.get(0)), false));
   }
 
   /** The keys at which a further part of the same shard begins. */
@@ -198,7 +193,6 @@ final class TransactionPlanner {
               List.copyOf(each.mutations),
               each.conditions,
               each.counters,
-              each.reads,
               cuts.stream().anyMatch(each.shard::contains)));
     }
     return new TransactionPlan(parts, options);
@@ -213,7 +207,6 @@ final class TransactionPlanner {
     private final WriteRequest.Builder write = WriteRequest.newBuilder();
     private final List<Integer> mutations = new ArrayList<>();
     private final List<Integer> conditions = new ArrayList<>();
-    private final List<Slice> reads = new ArrayList<>();
     private long counters;
     private ByteString first;
     private ByteString last;

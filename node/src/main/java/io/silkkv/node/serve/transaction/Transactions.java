@@ -1,6 +1,5 @@
 package io.silkkv.node.serve.transaction;
 
-import com.google.protobuf.ByteString;
 import io.silkkv.node.cluster.map.ReplicaDirectory;
 import io.silkkv.node.platform.control.ControlLoop;
 import io.silkkv.raftsm.replica.Replica;
@@ -10,12 +9,11 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.WriteRequest;
-import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** A node's part in transactions across shards. Thread-safe; nothing here blocks. */
 public final class Transactions {
@@ -101,32 +99,16 @@ public final class Transactions {
   public CompletableFuture<Answer> commit(
       Calls.ForClient calls, ShardMap map, WriteRequest request) {
     TransactionPlan plan = TransactionPlanner.ofBatch(map, request);
-    return plan == null
-        ? refuse(
-            KvErrors.badField(
+    ErrorDetail refusal =
+        plan == null
+            ? KvErrors.badField(
                 Reason.BATCH_TOO_LARGE,
                 "mutations",
-                "too many ranges of the batch overlap across shards: join them, or split it"))
-        : run(calls, plan, null);
-  }
-
-  /** Coordinates a snapshot get of at least one key. */
-  public CompletableFuture<Answer> snapshotGet(
-      Calls.ForClient calls, ShardMap map, List<ByteString> keys) {
-    SnapshotGet get = new SnapshotGet(calls, map, replicas, keys);
-    return get.run(() -> run(calls, TransactionPlanner.ofReads(map, keys), get::read));
-  }
-
-  private CompletableFuture<Answer> run(
-      Calls.ForClient calls,
-      TransactionPlan plan,
-      @Nullable Supplier<CompletableFuture<Answer>> read) {
-    ErrorDetail refusal = plan.refusal();
-    return refusal == null ? new TwoPhaseCommit(this, calls, plan, read).run() : refuse(refusal);
-  }
-
-  private static CompletableFuture<Answer> refuse(ErrorDetail why) {
-    return CompletableFuture.completedFuture(new Answer.Failed(why));
+                "too many ranges of the batch overlap across shards: join them, or split it")
+            : plan.refusal();
+    return plan != null && refusal == null
+        ? new TwoPhaseCommit(this, calls, plan).run()
+        : CompletableFuture.completedFuture(new Answer.Failed(Objects.requireNonNull(refusal)));
   }
 
   public Counts counts() {

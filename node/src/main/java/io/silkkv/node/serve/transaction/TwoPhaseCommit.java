@@ -30,8 +30,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates the two-phase commit of one call across shards. The call is cut into parts, and each
@@ -86,7 +84,6 @@ final class TwoPhaseCommit {
   private final Transactions node;
   private final Calls.ForClient calls;
   private final TransactionPlan plan;
-  private final @Nullable Supplier<CompletableFuture<Answer>> read;
 
   /**
    * The parts that are asked one by one: {@link TransactionPlan#askedSingly}, and those that met a
@@ -99,18 +96,10 @@ final class TwoPhaseCommit {
   /** Whether an attempt is committed, or may have been committed and forgotten by others. */
   private boolean doubt;
 
-  /**
-   * @param read gives the answer, while all parts hold their locks; null for a commit
-   */
-  TwoPhaseCommit(
-      Transactions node,
-      Calls.ForClient calls,
-      TransactionPlan plan,
-      @Nullable Supplier<CompletableFuture<Answer>> read) {
+  TwoPhaseCommit(Transactions node, Calls.ForClient calls, TransactionPlan plan) {
     this.node = node;
     this.calls = calls;
     this.plan = plan;
-    this.read = read;
     this.contended = plan.askedSingly();
   }
 
@@ -242,9 +231,7 @@ final class TwoPhaseCommit {
     List<PartSpan> held = votes.held();
     boolean writes = plan.options().writes();
     if (held.size() == plan.parts().size() && votes.areYes()) {
-      return writes
-          ? commit(attempt, Decisions.joined(votes.byPart().values()))
-          : readAndRelease(attempt);
+      return writes ? commit(attempt, Decisions.joined(votes.byPart().values())) : release(attempt);
     }
     if (held.size() == plan.parts().size() && writes) {
       return then(
@@ -285,23 +272,10 @@ final class TwoPhaseCommit {
         });
   }
 
-  /** What was read counts only if no intent resolver has taken the locks away meanwhile. */
-  private CompletableFuture<Answer> readAndRelease(TransactionAttempt attempt) {
-    if (read == null) {
-      var _ = node.decisions().abort(attempt, plan.spans());
-      return answer(new CommandResult.Applied(0));
-    }
-    return then(
-        read.get(),
-        values ->
-            then(
-                node.decisions().abort(attempt, plan.spans()),
-                locked -> {
-                  if (values instanceof Answer.Failed failed) {
-                    return fail(failed.error());
-                  }
-                  return locked == plan.reads() ? CompletableFuture.completedFuture(values) : run();
-                }));
+  /** All conditions of a batch without changes have held together. */
+  private CompletableFuture<Answer> release(TransactionAttempt attempt) {
+    var _ = node.decisions().abort(attempt, plan.spans());
+    return answer(new CommandResult.Applied(0));
   }
 
   /** After a no, only the session can tell an attempt that failed from one that is forgotten. */

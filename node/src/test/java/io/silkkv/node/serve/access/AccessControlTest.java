@@ -89,6 +89,7 @@ class AccessControlTest {
       nobody grpc.health.v1.Health/ Check Watch
       nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo
       ann silkkv.v1.Kv/ Get BatchGet Write Commit SnapshotGet Scan Stream OpenView ReleaseView
+      ann silkkv.v1.Kv/ Estimate
       ann silkkv.v1.Watch/ Stream
       node silkkv.v1.History/ Keep Read
       ann silkkv.v1.Admin/ GetShardMap
@@ -136,6 +137,13 @@ class AccessControlTest {
       conditions {key: 'k' absent: true} conditions {key: 'k' present: true}}
       bob ann write {mutations {increment {key: 'rw/n' delta: 1}}}
       root bob write {mutations {increment {key: 'w/n' delta: 1}}}
+      root bob write {mutations {bounded_increment {increment {key: 'w/n'} at_least: 0}}}
+      bob ann write {mutations {max {key: 'rw/n' value: 1}}}
+      root bob write {mutations {max {key: 'w/n' value: 1}}}
+      root bob write {mutations {min {key: 'w/n' value: 1}}}
+      bob guest estimate {range {start: 'r/' end: 'r0'}}
+      ann bob estimate {range {start: 'r/' end: 'rw0'}}
+      ann bob open_view {ranges {start: 'r/' end: 'r0'} ranges {start: 'w/' end: 'w0'}}
       bob ann write {mutations {delete_range {start: 'w/' end: 'w0'}}}
       root bob write {mutations {delete_range {start: 'w/' end: 'w1'}}}
       bob ann write {mutations {put {key: 'rw/1'}} conditions {key: 'r/1' absent: true}}
@@ -391,6 +399,7 @@ class AccessControlTest {
       case SCAN -> kv.scan(call.getScan()).next();
       case COMMIT -> kv.commit(call.getCommit());
       case SNAPSHOT_GET -> kv.snapshotGet(call.getSnapshotGet());
+      case ESTIMATE -> kv.estimate(call.getEstimate());
       case READ_INDEX, OPEN_VIEW, PIN, RELEASE_VIEW, PART, CALL_NOT_SET ->
           streamed(caller, 0, call);
     };
@@ -508,6 +517,19 @@ class AccessControlTest {
       assertThatThrownBy(() -> streamed("bob", node, page)).hasMessageContaining("is gone");
       assertThat(patiently(() -> pages(node, first))).flatMap(ScanPage::getEntriesList).hasSize(4);
     }
+  }
+
+  @Test
+  void aViewThatItsFirstReadOpensIsItsUsers() {
+    PinnedView view =
+        streamed("bob", 0, Protos.call("batch_get {keys: 'r/none' open_view: true}"))
+            .getBatchGet()
+            .getView();
+    StreamCall read = Protos.call("batch_get {keys: 'r/none' view {" + view + "}}");
+
+    assertThat(streamed("bob", 0, read).getBatchGet().getValuesCount()).isEqualTo(1);
+    assertThatThrownBy(() -> streamed("ann", 0, read))
+        .hasMessageContaining("does not belong to user ann");
   }
 
   @Test

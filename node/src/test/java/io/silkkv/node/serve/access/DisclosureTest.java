@@ -102,6 +102,10 @@ class DisclosureTest {
       write {mutations {delete_range {start: 'w/1' end: 'w/2'}} mutations {put {key: 'w/4'}}}
       write {mutations {touch {key: 'w/1' ttl_millis: 9000000}}}
       write {mutations {increment {key: 'w/2' delta: 1}}}
+      write {mutations {increment {key: 'w/2' delta: 1}} skip_counters: true}
+      write {mutations {bounded_increment {increment {key: 'w/2' delta: 1} at_most: 5}}}
+      write {mutations {max {key: 'w/2' value: 1}}}
+      commit {mutations {min {key: 'w/2' value: 1}} mutations {put {key: 'w/z'}}}
       write {mutations {put {key: 'w/4'}} conditions {key: 'w/1' absent: true}}
       write {conditions {key: 'w/' none_newer {end: 'w0'}}}
       write {header {shard_id: 2} conditions {key: 'clinic/b' none_newer {end: 'clinic/b'}}}
@@ -113,6 +117,10 @@ class DisclosureTest {
       commit {FENCE}
       commit {mutations {touch {key: 'w/1' ttl_millis: 9000000}} mutations {put {key: 'w/z'}}}
       open_view {}
+      open_view {ranges {start: 'r/' end: 'r0'}}
+      open_view {ranges {start: 'w/' end: 'w0'}}
+      estimate {range {start: 'r/' end: 'r0'} parts: 3}
+      estimate {range {start: 'w/' end: 'w0'} parts: 3}
       release_view {view {node_id: 'n0' id: 1}}
       read_index {header {shard_id: 5}}
       part {}

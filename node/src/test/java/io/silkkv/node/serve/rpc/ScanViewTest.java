@@ -252,15 +252,6 @@ class ScanViewTest {
     assertThat(page(stream, scan("k", "l").toBuilder()).getSequence()).isEqualTo(sequence);
   }
 
-  @Test
-  void aPageSaysWhetherALockCameWhileItWaited() throws Exception {
-    assertThat(page(stream, scan("k", "l").toBuilder()).getOneMoment()).isTrue();
-
-    lockJustBeforeTheNextRead();
-    assertThat(page(stream, scan("k", "l").toBuilder()).getOneMoment()).isFalse();
-    assertThat(page(stream, scan("k", "k5").toBuilder()).getOneMoment()).isTrue();
-  }
-
   @ParameterizedTest
   @EnumSource(names = {"READ_LEADER", "READ_ANY_REPLICA", "READ_STALE"})
   void aSnapshotWaitsForALockThatCameJustBeforeItsPin(ReadMode mode) throws Exception {

@@ -53,8 +53,7 @@ class TransactionPlanTest {
 
   @Test
   void longKeysGetShortSpans() {
-    TransactionPlan plan =
-        TransactionPlanner.ofReads(map(keys(Integer::toString)), keys(i -> i + LONG));
+    TransactionPlan plan = ofAbsent(map(keys(Integer::toString)), keys(i -> i + LONG));
 
     String prefix = "10" + "x".repeat(125);
     assertThat(plan.spans())
@@ -66,22 +65,21 @@ class TransactionPlanTest {
   @Test
   void spansStayWithinTheirShardsAndHaveALimit() {
     List<ByteString> keys = keys(i -> LONG + i);
-    TransactionPlan two = TransactionPlanner.ofReads(map(keys), keys.subList(0, 2));
+    TransactionPlan two = ofAbsent(map(keys), keys.subList(0, 2));
 
     assertThat(two.spans())
         .startsWith(
             new PartSpan(TransactionPlan.slice(keys.get(0)), TransactionPlan.slice(keys.get(0))));
     assertThat(two.refusal()).isNull();
-    assertThat(TransactionPlanner.ofReads(map(keys), keys).refusal()).isNull();
+    assertThat(ofAbsent(map(keys), keys).refusal()).isNull();
     List<ByteString> more = keys(100, i -> LONG + (100 + i));
-    assertThat(TransactionPlanner.ofReads(map(more), more).refusal().getReason())
-        .isEqualTo(Reason.BATCH_TOO_LARGE);
+    assertThat(ofAbsent(map(more), more).refusal().getReason()).isEqualTo(Reason.BATCH_TOO_LARGE);
   }
 
   @Test
   void onlyTheFirstOfManyPartsKeepsAllSpans() {
     List<ByteString> keys = keys(65, Integer::toString);
-    TransactionPlan plan = TransactionPlanner.ofReads(map(keys), keys);
+    TransactionPlan plan = ofAbsent(map(keys), keys);
 
     assertThat(plan.prepare(ATTEMPT, 0, false).spans()).hasSize(65);
     assertThat(plan.prepare(ATTEMPT, 64, false).spans())
@@ -131,5 +129,11 @@ class TransactionPlanTest {
   private static ShardMap map(List<ByteString> bounds) {
     return ShardMap.initial(
         new UUID(1, 0), List.of(new NodeInfo("n1", "h:1", "h:2", "h:3")), bounds);
+  }
+
+  private static TransactionPlan ofAbsent(ShardMap map, List<ByteString> keys) {
+    WriteRequest.Builder batch = WriteRequest.newBuilder();
+    keys.forEach(key -> batch.addConditionsBuilder().setKey(key).setAbsent(true));
+    return TransactionPlanner.ofBatch(map, batch.build());
   }
 }

@@ -1,6 +1,6 @@
 # What transactions cost beside puts.
 kind: transactions
-minutes: 2
+minutes: 4
 inflight: 64
 accounts: 100000
 seconds: 2

@@ -38,7 +38,7 @@ public enum CallKind {
     return switch (call.getCallCase()) {
       case WRITE, COMMIT, PART -> SHORT_WRITE;
       case BATCH_GET, SNAPSHOT_GET -> BATCH_READ;
-      case SCAN -> DISK_READ;
+      case SCAN, ESTIMATE -> DISK_READ;
       case GET, READ_INDEX, OPEN_VIEW, PIN, RELEASE_VIEW, CALL_NOT_SET -> SHORT_READ;
     };
   }

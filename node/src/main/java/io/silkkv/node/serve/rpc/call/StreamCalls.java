@@ -22,6 +22,7 @@ public final class StreamCalls {
       case PART -> call.getPart().getHeader();
       case OPEN_VIEW -> call.getOpenView().getHeader();
       case PIN -> call.getPin().getHeader();
+      case ESTIMATE -> call.getEstimate().getHeader();
       case CALL_NOT_SET -> RequestHeader.getDefaultInstance();
     };
   }
@@ -43,6 +44,7 @@ public final class StreamCalls {
       case PART -> message.setPart(call.getPart().toBuilder().setHeader(header));
       case OPEN_VIEW -> message.setOpenView(call.getOpenView().toBuilder().setHeader(header));
       case PIN -> message.setPin(call.getPin().toBuilder().setHeader(header));
+      case ESTIMATE -> message.setEstimate(call.getEstimate().toBuilder().setHeader(header));
       case CALL_NOT_SET -> {}
     }
     return message;

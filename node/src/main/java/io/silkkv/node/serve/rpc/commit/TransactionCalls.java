@@ -3,8 +3,6 @@ package io.silkkv.node.serve.rpc.commit;
 import io.silkkv.node.platform.EventLoops;
 import io.silkkv.node.platform.latency.Stage;
 import io.silkkv.node.serve.rpc.call.CallErrors;
-import io.silkkv.node.serve.rpc.call.CallRefusedException;
-import io.silkkv.node.serve.rpc.call.Footprint;
 import io.silkkv.node.serve.rpc.call.PendingCall;
 import io.silkkv.node.serve.rpc.wait.LockWaits;
 import io.silkkv.node.serve.transaction.Answer;
@@ -85,7 +83,7 @@ public record TransactionCalls(
               if (hasTimeline()) {
                 parent.endsWith(this);
               }
-              answer.complete(kept(Answer.of(reply.build())));
+              answer.complete(Answer.of(reply.build()));
             }
           };
       // A deciding part may wait in any attempt, but it is never the first of one.
@@ -100,18 +98,6 @@ public record TransactionCalls(
       }
       node.route.accept(part);
       return answer;
-    }
-
-    /** The values of one round stay on the heap while the next is read. */
-    private Answer kept(Answer answer) {
-      try {
-        if (answer instanceof Answer.Read read && parent.valueBytes() == 0) {
-          parent.reserveValues(Footprint.ofBytes(read.values().getSerializedSize()));
-        }
-        return answer;
-      } catch (CallRefusedException e) {
-        return new Answer.Failed(e.error());
-      }
     }
   }
 }

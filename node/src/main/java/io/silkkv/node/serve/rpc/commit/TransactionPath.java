@@ -18,10 +18,7 @@ import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.BatchGetRequest;
-import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Batches, snapshot gets, and the steps that their coordinators send. The leader of the first key's
- * shard coordinates: where one group has all the keys, no step then leaves the node. Thread-safe.
+ * Batches, and the steps that their coordinators send. The leader of the first key's shard
+ * coordinates: where one group has all the keys, no step then leaves the node. Thread-safe.
  *
  * @param writes for a batch that fits one shard and one log entry
  * @param steps ends in a {@link StepProposer}
@@ -48,10 +45,15 @@ public record TransactionPath(
   /** Serves both {@code Write} and {@code Commit}. */
   public void write(PendingCall call) {
     WriteRequest request = call.write();
-    if (refuses(call, WriteCommands.check(request, limits))) {
+    ShardMap map = locator.map();
+    ErrorDetail fault = WriteCommands.check(request, limits);
+    PendingCall rewritten = RewrittenBatch.of(call, fault, map, work);
+    if (rewritten != null) {
+      write(rewritten);
+      return;
+    } else if (refuses(call, fault != null ? fault : RewrittenBatch.unsupported(request, map))) {
       return;
     }
-    ShardMap map = locator.map();
     ByteString homeKey =
         request.hasCloseSession() ? request.getCloseSession().getKey() : Routing.homeKey(request);
     Shard home = map.find(homeKey);
@@ -62,22 +64,6 @@ public record TransactionPath(
       writes.write(call, home);
     } else if (coordinates(call, home)) {
       answer(call, home, transactions.commit(calls.partsOf(call), map, request));
-    }
-  }
-
-  public void snapshotGet(PendingCall call) {
-    BatchGetRequest request = call.call().getSnapshotGet();
-    ShardMap map = locator.map();
-    if (refuses(call, limits.checkSnapshot(request))) {
-      return;
-    }
-    if (request.getKeysCount() == 0) {
-      call.answer(StreamReply.newBuilder().setBatchGet(BatchGetResponse.getDefaultInstance()));
-      return;
-    }
-    Shard home = map.find(request.getKeys(0));
-    if (locator.fits(call, map, home, request.getKeys(0)) && coordinates(call, home)) {
-      answer(call, home, transactions.snapshotGet(calls.partsOf(call), map, request.getKeysList()));
     }
   }
 
@@ -133,9 +119,7 @@ public record TransactionPath(
   private void answer(PendingCall call, Shard home, CompletableFuture<Answer> outcome) {
     var _ =
         outcome.whenComplete((answer, failure) -> {
-          if (answer instanceof Answer.Read read) {
-            call.answer(StreamReply.newBuilder().setBatchGet(read.values()));
-          } else if (answer instanceof Answer.Failed failed) {
+          if (answer instanceof Answer.Failed failed) {
             call.fail(failed.error());
           } else if (answer instanceof Answer.Logged logged
               && !answer.is(CommandResult.Moved.class)) {

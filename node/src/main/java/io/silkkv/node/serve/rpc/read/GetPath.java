@@ -148,7 +148,7 @@ public final class GetPath {
   }
 
   private void answer(PendingCall call, ReadSite site, ByteString key, GetResponse response) {
-    if (site.lost(key)) {
+    if (site.lost(key) || site.overtaken(() -> ReadLocks.keysRead(call.call()))) {
       locator.moved(call, site.replica().shardId());
     } else if (site.tooOld()) {
       tookLong(call, site.replica().shardId());
@@ -246,7 +246,8 @@ public final class GetPath {
   }
 
   private void answer(PendingCall call, ReadSite site, @Nullable GetResponse[] values) {
-    if (call.call().getBatchGet().getKeysList().stream().anyMatch(site::lost)) {
+    if (call.call().getBatchGet().getKeysList().stream().anyMatch(site::lost)
+        || site.overtaken(() -> ReadLocks.keysRead(call.call()))) {
       locator.moved(call, site.replica().shardId());
     } else if (site.tooOld()) {
       tookLong(call, site.replica().shardId());

@@ -96,11 +96,6 @@ final class PageRead implements AutoCloseable {
     page.setSequence(sequence);
   }
 
-  /** Makes the page say whether it is as good as a snapshot of its keys. */
-  void tellOneMoment(boolean oneMoment) {
-    page.setOneMoment(oneMoment);
-  }
-
   /** A step that takes longer than a whole slice has waited for the rest of that time. */
   private void excuseWait(long now) {
     long excused = Math.max(0, Math.min(waitBudgetNanos, now - steppedNanos - limits.sliceNanos()));

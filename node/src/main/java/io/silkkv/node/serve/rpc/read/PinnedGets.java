@@ -21,6 +21,8 @@ import io.silkkv.node.serve.rpc.wait.CallWork;
 import io.silkkv.node.serve.rpc.wait.OverdueKeyException;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Limits;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.ErrorDetail;
@@ -28,15 +30,50 @@ import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.StreamReply;
 import java.util.function.LongUnaryOperator;
 
-/** Batch gets that name a view. Thread-safe. */
+/** Batch gets that name a view or open one, and snapshot gets. Thread-safe. */
 public record PinnedGets(
-    Limits limits, PinnedViews views, ViewPath viewPath, Forwarder forwarder, CallWork work) {
+    Limits limits,
+    ReadSites reads,
+    PinnedViews views,
+    ViewPath viewPath,
+    Forwarder forwarder,
+    CallWork work) {
+
+  /**
+   * The leader of the first key reads: where one group has all the keys, no pin leaves the node.
+   */
+  public void snapshotGet(PendingCall call) {
+    BatchGetRequest request = call.call().getSnapshotGet();
+    ErrorDetail fault =
+        request.hasView() || request.getOpenView()
+            ? CallErrors.badField("view", "SnapshotGet takes none: use BatchGet")
+            : limits.checkSnapshot(request);
+    if (fault != null) {
+      call.fail(fault);
+    } else if (request.getKeysCount() == 0) {
+      call.answer(StreamReply.newBuilder().setBatchGet(BatchGetResponse.getDefaultInstance()));
+    } else {
+      ShardMap map = work.locator().map();
+      Shard home = map.find(request.getKeys(0));
+      if (!work.locator().fits(call, map, home, request.getKeys(0))) {
+        return;
+      } else if (reads.leaderHere(home) == null) {
+        forwarder.forward(call, home);
+      } else {
+        viewPath.snapshotGet(call);
+      }
+    }
+  }
 
   public void batchGet(PendingCall call) {
     BatchGetRequest request = call.call().getBatchGet();
     ErrorDetail fault = limits.checkSnapshot(request);
     if (fault != null) {
       call.fail(fault);
+      return;
+    }
+    if (!request.hasView()) {
+      viewPath.openWith(call);
       return;
     }
     if (!forwarder.isHere(request.getView().getNodeId())) {

@@ -26,14 +26,18 @@ import org.jspecify.annotations.Nullable;
  * Finds the locks of transactions that are in a read's way, and lets it wait for them. Thread-safe.
  */
 public record ReadLocks(LockWaits waits, LockAges ages, CallWork work, Forwarder forwarder) {
-  /** Reads once the locks have ended that are in the way now. Later ones cannot matter. */
+  /**
+   * Reads once the locks have ended that are in the way now. Later ones matter only if they
+   * commute.
+   */
   void read(PendingCall call, Shard shard, ReadSite site, Runnable read) {
-    after(inTheWay(call, shard, site), call, shard, site.replica(), read);
+    after(inTheWay(call, shard, site), call, shard, site, read);
   }
 
   /**
    * Reads a page of a scan, which ends before a lock that lingers. It waits a moment for other
-   * locks, or busy keys would cut a scan into tiny pages.
+   * locks, or busy keys would cut a scan into tiny pages. A scan with a limit also ends a page
+   * before a commuting lock: it may not get that far, and its wait would hold up writers.
    *
    * @param read gets the shard, narrowed to the keys that the page may cover
    */
@@ -46,14 +50,15 @@ public record ReadLocks(LockWaits waits, LockAges ages, CallWork work, Forwarder
             : found;
     for (int i = 0; i < locks.size(); i++) {
       Held lock = locks.get(i);
-      Shard part = call.retries() > 0 || ages.lingers(lock) ? before(lock, scan, shard) : null;
+      boolean ends =
+          call.retries() > 0 || ages.lingers(lock) || (lock.commuting() && scan.getLimit() != 0);
+      Shard part = ends ? before(lock, scan, shard) : null;
       if (part != null) {
-        after(
-            List.copyOf(locks.subList(0, i)), call, shard, site.replica(), () -> read.accept(part));
+        after(List.copyOf(locks.subList(0, i)), call, part, site, () -> read.accept(part));
         return;
       }
     }
-    after(locks, call, shard, site.replica(), () -> read.accept(shard));
+    after(locks, call, shard, site, () -> read.accept(shard));
   }
 
   /** The part of a shard that a scan passes before a lock; null when it begins at the lock. */
@@ -77,6 +82,7 @@ public record ReadLocks(LockWaits waits, LockAges ages, CallWork work, Forwarder
 
   private List<Held> inTheWay(PendingCall call, Shard shard, ReadSite site) {
     Replica replica = site.replica();
+    site.markOvertakes();
     if (replica.locks().isEmpty()) {
       return List.of();
     }
@@ -87,7 +93,7 @@ public record ReadLocks(LockWaits waits, LockAges ages, CallWork work, Forwarder
         : locks.stream().filter(lock -> !ages.isYoungerThan(maxAge, replica, lock)).toList();
   }
 
-  private static Access keysRead(StreamCall call, Shard shard) {
+  static Access keysRead(StreamCall call, Shard shard) {
     if (call.hasScan()) {
       ByteString start = call.getScan().getStart();
       ByteString end = ScanPages.end(call.getScan(), shard);
@@ -95,23 +101,51 @@ public record ReadLocks(LockWaits waits, LockAges ages, CallWork work, Forwarder
           ByteStrings.slice(KeyOrder.compare(start, shard.start()) < 0 ? shard.start() : start),
           ByteStrings.slice(end == null ? Limits.BEHIND_ALL_KEYS : end));
     }
+    return keysRead(call);
+  }
+
+  /** Of a get or batch get. */
+  static Access keysRead(StreamCall call) {
     List<ByteString> keys =
         call.hasGet() ? List.of(call.getGet().getKey()) : call.getBatchGet().getKeysList();
     return Access.reading(keys.stream().map(ByteStrings::slice).toList());
   }
 
   private void after(
-      List<Held> locks, PendingCall call, Shard shard, Replica replica, Runnable read) {
+      List<Held> locks, PendingCall call, Shard shard, ReadSite site, Runnable read) {
     if (locks.isEmpty()) {
       work.run(call, shard.shardId(), read);
-    } else if (isForTheLeader(call, replica) && locks.stream().anyMatch(ages::lingers)) {
+      return;
+    }
+    boolean linearizable = site.maxAge() == null;
+    boolean commuting = linearizable && locks.stream().anyMatch(Held::commuting);
+    Runnable next = linearizable ? () -> afterCommuting(call, shard, site, read) : read;
+    if (isForTheLeader(call, site.replica())
+        && (commuting || locks.stream().anyMatch(ages::lingers))) {
       forwarder.forward(call, shard);
     } else if (work.admit(call)) {
-      work.run(call, shard.shardId(), () -> waits.read(locks, call, shard.shardId(), read));
+      Runnable wait =
+          commuting
+              ? () ->
+                  waits.readAhead(locks, keysRead(call.call(), shard), call, shard.shardId(), next)
+              : () -> waits.read(locks, call, shard.shardId(), next);
+      work.run(call, shard.shardId(), wait);
     }
   }
 
-  /** The leader knows better how old a lock is, and which shard it waits for. */
+  /** Changes that commute have a place in the serial order only once none of them is pending. */
+  private void afterCommuting(PendingCall call, Shard shard, ReadSite site, Runnable read) {
+    after(
+        inTheWay(call, shard, site).stream().filter(Held::commuting).toList(),
+        call,
+        shard,
+        site,
+        read);
+  }
+
+  /**
+   * The leader knows better how old a lock is and which shard it waits for, and can delay writers.
+   */
   private static boolean isForTheLeader(PendingCall call, Replica replica) {
     return call.header().getHops() < Forwarder.MAX_HOPS
         && !replica.leads()

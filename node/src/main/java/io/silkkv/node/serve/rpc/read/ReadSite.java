@@ -6,21 +6,58 @@ import io.silkkv.node.serve.rpc.call.ByteStrings;
 import io.silkkv.node.serve.rpc.call.PendingCall;
 import io.silkkv.node.serve.rpc.wait.OverdueKeyException;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Locks;
+import io.silkkv.raftsm.transaction.Overtakes;
 import io.silkkv.v1.ReadMode;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where a read happens, and what must still hold when it is answered.
- *
- * @param replica of this node
- * @param maxAge how old the answer may be; null for a linearizable read, which may take its time
- * @param lapsedAt {@link Locks#lapsedAt} before the read
- */
-record ReadSite(Replica replica, @Nullable Duration maxAge, long lapsedAt) {
+/** Where a read happens, and what must still hold when it is answered. Thread-safe. */
+final class ReadSite {
+  private final Replica replica;
+  private final @Nullable Duration maxAge;
+  private final Locks locks;
+
+  /** {@link Locks#lapsedAt} before the read. */
+  private final long lapsedAt;
+
+  private volatile long overtakesMark;
+
+  /**
+   * @param replica of this node
+   * @param maxAge how old the answer may be; null for a linearizable read, which may take its time
+   */
   ReadSite(Replica replica, @Nullable Duration maxAge) {
-    this(replica, maxAge, replica.locks().lapsedAt());
+    this.replica = replica;
+    this.maxAge = maxAge;
+    this.locks = replica.locks();
+    this.lapsedAt = locks.lapsedAt();
+    this.overtakesMark = locks.overtakes().mark();
+  }
+
+  Replica replica() {
+    return replica;
+  }
+
+  @Nullable Duration maxAge() {
+    return maxAge;
+  }
+
+  /** Before each look for the locks on the read's keys. */
+  void markOvertakes() {
+    overtakesMark = locks.overtakes().mark();
+  }
+
+  /**
+   * Whether a linearizable read may have seen a change that commutes before an earlier one; see
+   * {@link Overtakes}. A checkpoint brings other locks, which know nothing of the past.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  boolean overtaken(Supplier<Access> read) {
+    return maxAge == null
+        && (replica.locks() != locks || locks.overtakes().since(overtakesMark, read));
   }
 
   /**

@@ -67,6 +67,10 @@ public final class ScanPath {
       pinned.page(call, request);
       return;
     }
+    if (request.getOpenView()) {
+      viewPath.openWith(call);
+      return;
+    }
     if (PinnedScans.isEmpty(request)) {
       PinnedScans.answerEmpty(call);
       return;
@@ -137,7 +141,8 @@ public final class ScanPath {
    * read it. If not, the call is answered or retried.
    */
   private boolean mayShow(PendingCall call, ReadSite site, Shard shard) {
-    if (site.lostBefore(ScanPages.end(call.call().getScan(), shard))) {
+    if (site.lostBefore(ScanPages.end(call.call().getScan(), shard))
+        || site.overtaken(() -> ReadLocks.keysRead(call.call(), shard))) {
       locator.moved(call, shard.shardId());
       return false;
     }
@@ -154,14 +159,12 @@ public final class ScanPath {
       PendingCall call, ReadSite site, Shard shard, ReadView view, PageRead read) {
     boolean whole;
     try {
-      whole = lacksNoCommit(call, site, shard, view);
+      whole = !call.call().getScan().getPin() || lacksNoCommit(call, site, shard, view);
     } catch (RuntimeException e) {
       read.close();
       throw e;
     }
-    if (!call.call().getScan().getPin()) {
-      read.tellOneMoment(whole);
-    } else if (!whole) {
+    if (!whole) {
       read.close();
       viewPath.beginScan(call);
       return null;

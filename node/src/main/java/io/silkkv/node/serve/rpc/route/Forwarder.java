@@ -192,7 +192,15 @@ public final class Forwarder implements AutoCloseable {
         .filter(entry -> entry.getValue().isAwaited())
         .filter(entry -> entry.getValue().isSilent() || isSuspected(entry.getKey().nodeId()))
         .sorted(Map.Entry.comparingByKey(Route.ORDER))
-        .forEach(entry -> entry.getValue().recall(shard -> isBypassed(entry.getKey(), shard)));
+        .forEach(entry -> recall(entry.getKey(), entry.getValue()));
+  }
+
+  /** A call for that very node fails, so that its view can move on, or its caller try again. */
+  private void recall(Route route, PeerStream stream) {
+    boolean lost =
+        isSuspected(route.nodeId())
+            && stream(route.nodeId(), TrafficClass.SHORT).isSilentFor(BRIEF_NANOS);
+    stream.recall(shard -> isBypassed(route, shard), lost);
   }
 
   private boolean isSuspected(String peer) {
@@ -282,15 +290,30 @@ public final class Forwarder implements AutoCloseable {
     return nodeId;
   }
 
-  /** Sends the call to a node that has what it names, whoever leads; or answers why not. */
+  /**
+   * Sends the call to a node that has what it names, whoever leads; or answers why not. If this
+   * node does not hear that one, a third passes the call on.
+   */
   public void forwardTo(PendingCall call, String target) {
     int hops = call.header().getHops();
     NodeInfo node = locator.map().findNode(target);
-    if (hops != 0 || node == null) {
+    if (hops < 0 || hops >= MAX_HOPS || node == null) {
       call.fail(CallErrors.badField("view", "there is no node " + target + " that keeps it"));
-      return;
+    } else {
+      send(call, hops == 0 && !isHeard(target) ? detourTo(target) : target, null);
     }
-    send(call, target, null);
+  }
+
+  private boolean isHeard(String peer) {
+    return !isSuspected(peer) && !isSilent(peer);
+  }
+
+  private String detourTo(String target) {
+    return locator.map().nodes().stream()
+        .map(NodeInfo::nodeId)
+        .filter(other -> !isHere(other) && isHeard(other))
+        .findFirst()
+        .orElse(target);
   }
 
   /** Sends the call to another node, to the next one each time; or answers that there is none. */

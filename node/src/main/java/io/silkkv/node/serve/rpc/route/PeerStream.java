@@ -137,8 +137,10 @@ final class PeerStream implements AutoCloseable {
   /**
    * Takes back the calls in flight for the shards that pass a test, in the order in which they
    * came. The test is made once for each shard.
+   *
+   * @param lost whether it also takes back the calls without a shard
    */
-  void recall(Predicate<Shard> hopeless) {
+  void recall(Predicate<Shard> hopeless, boolean lost) {
     Connection open = current;
     if (open == null) {
       return;
@@ -146,8 +148,9 @@ final class PeerStream implements AutoCloseable {
     Map<Long, Boolean> verdicts = new HashMap<>();
     for (Forwarded each : new TreeMap<>(open.pending).values()) {
       Shard shard = each.shard;
-      if (shard != null
-          && verdicts.computeIfAbsent(shard.shardId(), _ -> hopeless.test(shard))
+      if ((shard == null
+              ? lost
+              : verdicts.computeIfAbsent(shard.shardId(), _ -> hopeless.test(shard)))
           && open.pending.remove(each.id) != null) {
         each.takeBack("it does not answer");
       }

@@ -13,6 +13,7 @@ import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -27,7 +28,16 @@ final class GrowingView extends View {
   /** Of pins that fail within one call. */
   private static final int TRIES = 3;
 
-  private final ViewScope reach = new ViewScope();
+  /** A run that has lasted so long, apart from its moves, is too dear to lose again. */
+  private static final long LONG_RUN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * A small read names its keys to a new pin, which then awaits their locks. A larger one first
+   * tries without.
+   */
+  private static final long NAMED_BYTES = 1024;
+
+  private final ViewScope reach;
 
   @GuardedBy("this")
   private CompletableFuture<?> lastTurn = CompletableFuture.allOf();
@@ -36,6 +46,12 @@ final class GrowingView extends View {
   private boolean readTtl;
 
   private boolean outdated;
+
+  /** When this run began, put off by the time that its moves have taken. */
+  private long runBeganNanos;
+
+  /** Whether the next read first moves to a moment that shows all keys around the earlier ones. */
+  private boolean anticipates;
 
   /** Whether a pin has failed. */
   private boolean broken;
@@ -51,13 +67,15 @@ final class GrowingView extends View {
    * @param stretch what it has read
    */
   private record Read<T>(
-      RangeSet<Slice> target,
+      ReadKeys target,
       boolean eager,
       Function<PinnedMoment, CompletableFuture<T>> from,
-      Function<T, RangeSet<Slice>> stretch) {}
+      Function<T, ReadKeys> stretch) {}
 
-  GrowingView(PinCalls node, long openedNanos) {
+  GrowingView(PinCalls node, long openedNanos, ViewScope reach) {
     super(node, openedNanos);
+    this.reach = reach;
+    this.runBeganNanos = openedNanos;
   }
 
   /**
@@ -70,15 +88,21 @@ final class GrowingView extends View {
         pins,
         () -> {
           reach.nextRun();
+          anticipates = pins.now() - runBeganNanos > LONG_RUN_NANOS;
+          runBeganNanos = pins.now();
           readTtl = false;
           outdated = false;
           return CompletableFuture.completedFuture(rename.get());
         });
   }
 
+  @Override
   CompletableFuture<BatchGetResponse> values(Pins pins, long run, List<ByteString> keys) {
-    RangeSet<Slice> target = TreeRangeSet.create(keys.stream().map(SliceRanges::ofKey).toList());
-    Function<BatchGetResponse, RangeSet<Slice>> stretch =
+    if (keys.isEmpty()) {
+      return CompletableFuture.completedFuture(BatchGetResponse.getDefaultInstance());
+    }
+    ReadKeys target = new ReadKeys.Batch(keys);
+    Function<BatchGetResponse, ReadKeys> stretch =
         found -> {
           readTtl |= found.getValuesList().stream().anyMatch(v -> v.getMillisLeft() != 0);
           return target;
@@ -92,18 +116,19 @@ final class GrowingView extends View {
   @Override
   CompletableFuture<ScanPage> page(Pins pins, ScanRequest scan) {
     boolean whole = scan.getLimit() == 0;
-    Function<ScanPage, RangeSet<Slice>> stretch =
+    Function<ScanPage, ReadKeys> stretch =
         page -> {
           readTtl |=
               page.getCount() > 0
                   || page.getEntriesList().stream().anyMatch(entry -> entry.getMillisLeft() != 0);
-          return SliceRanges.setOf(moment().stretch(scan, page));
+          return new ReadKeys.Stretch(moment().stretch(scan, page));
         };
     return inRun(
         pins,
         scan.getView().getId(),
         new Read<>(
-            SliceRanges.setOf(whole ? SliceRanges.of(scan) : SliceRanges.head(pins.map(), scan, 1)),
+            new ReadKeys.Stretch(
+                whole ? SliceRanges.of(scan) : SliceRanges.head(pins.map(), scan, 1)),
             whole,
             moment -> pins.page(moment, scan, ageNanos()),
             stretch));
@@ -130,24 +155,47 @@ final class GrowingView extends View {
   }
 
   private <T> CompletableFuture<T> read(Pins pins, Read<T> read, int tries) {
-    return prepare(pins, read).thenCompose(moment -> readFrom(moment, pins, read, tries));
+    long began = pins.now();
+    return (anticipates
+            ? anticipate(pins).thenCompose(tried -> prepare(pins, read))
+            : prepare(pins, read))
+        .whenComplete((moment, failure) -> runBeganNanos += pins.now() - began)
+        .thenCompose(moment -> readFrom(moment, pins, read, tries));
+  }
+
+  /**
+   * Before a run has read anything. It does without if that fails: a shard that is down may be one
+   * that the function never reads.
+   */
+  private CompletableFuture<?> anticipate(Pins pins) {
+    anticipates = false;
+    RangeSet<Slice> family = reach.family();
+    RangeSet<Slice> shards = SliceRanges.wholeShards(pins.map(), family, 0);
+    return new ViewOpening(pins, shards, family, id(), breaks > 1)
+        .run()
+        .thenAccept(next -> {
+          var _ = reach.widen(pins.map(), family);
+          broken = false;
+          replace(next);
+        })
+        .handle((moved, failure) -> failure == null);
   }
 
   private CompletableFuture<PinnedMoment> prepare(Pins pins, Read<?> read) {
-    RangeSet<Slice> target = read.target();
+    ReadKeys target = read.target();
     if (broken) {
-      return reopen(pins, target);
-    } else if (moment().shows(target)) {
+      return reopen(pins, target.ranges());
+    } else if (target.areShownBy(moment())) {
       return CompletableFuture.completedFuture(moment());
     }
     CompletableFuture<Boolean> pinned =
-        moment().pinned().enclosesAll(target)
+        target.lieIn(moment().pinned())
             ? CompletableFuture.completedFuture(true)
             : extend(pins, read);
     return pinned.thenCompose(all ->
-        all && (!read.eager() || moment().shows(target))
+        all && (!read.eager() || target.areShownBy(moment()))
             ? CompletableFuture.completedFuture(moment())
-            : reopen(pins, target));
+            : reopen(pins, target.ranges()));
   }
 
   private <T> CompletableFuture<T> readFrom(
@@ -161,12 +209,12 @@ final class GrowingView extends View {
             breaks += broken ? 1 : 0;
             return broken && tries > 1 ? read(pins, read, tries - 1) : result;
           }
-          RangeSet<Slice> stretch = read.stretch().apply(result.join());
-          if (moment.shows(stretch)) {
+          ReadKeys stretch = read.stretch().apply(result.join());
+          if (stretch.areShownBy(moment)) {
             reach.read(pins.map(), stretch);
             return result;
           }
-          return reopen(pins, SliceRanges.plus(read.target(), stretch))
+          return reopen(pins, SliceRanges.plus(read.target().ranges(), stretch.ranges()))
               .thenCompose(next -> readFrom(next, pins, read, tries));
         });
   }
@@ -180,8 +228,9 @@ final class GrowingView extends View {
   private CompletableFuture<Boolean> extend(Pins pins, Read<?> read) {
     PinnedMoment old = moment();
     RangeSet<Slice> missing =
-        SliceRanges.minus(reach.widen(pins.map(), read.target()), old.pinned());
-    RangeSet<Slice> needed = read.eager() ? read.target() : TreeRangeSet.create();
+        SliceRanges.minus(reach.widen(pins.map(), read.target().shards(pins.map())), old.pinned());
+    boolean named = read.eager() && read.target().bytes() <= NAMED_BYTES;
+    RangeSet<Slice> needed = named ? read.target().ranges() : TreeRangeSet.create();
     return pins.take(missing, needed, null)
         .thenCompose(more -> {
           PinnedMoment all = old.plus(more);

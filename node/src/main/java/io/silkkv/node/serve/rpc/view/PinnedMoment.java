@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,41 +24,83 @@ import org.jspecify.annotations.Nullable;
  * moment. Never changed.
  *
  * @param byStart the pins, whose ranges do not overlap
- * @param valid the keys that are not known to have been locked or written since they were pinned
+ * @param pinned the keys of the pins
+ * @param changed keys that were locked or written since they were pinned, as each round of calls
+ *     has told them. A busy shard names many, and joining them costs more than asking each set
  */
-record PinnedMoment(NavigableMap<Slice, Pin> byStart, RangeSet<Slice> valid) {
-  static final PinnedMoment NONE = of(List.of(), TreeRangeSet.create());
+record PinnedMoment(
+    NavigableMap<Slice, Pin> byStart, RangeSet<Slice> pinned, List<RangeSet<Slice>> changed) {
+  static final PinnedMoment NONE = of(List.of());
+
+  /** More sets of changes are joined after all. */
+  private static final int MAX_SETS = 8;
 
   /** The state of a range within one shard, which that shard's leader keeps. */
   record Pin(PinnedView view, Range<Slice> range, int leaseMillis) {}
 
-  static PinnedMoment of(List<Pin> pins, RangeSet<Slice> valid) {
+  static PinnedMoment of(List<Pin> pins) {
     NavigableMap<Slice, Pin> byStart = new TreeMap<>();
     pins.forEach(pin -> byStart.put(pin.range().lowerEndpoint(), pin));
-    return new PinnedMoment(Collections.unmodifiableNavigableMap(byStart), valid);
+    return new PinnedMoment(
+        Collections.unmodifiableNavigableMap(byStart),
+        TreeRangeSet.create(pins.stream().map(Pin::range).toList()),
+        List.of());
   }
 
   List<Pin> pins() {
     return List.copyOf(byStart.values());
   }
 
-  RangeSet<Slice> pinned() {
-    return TreeRangeSet.create(byStart.values().stream().map(Pin::range).toList());
+  /** The keys that it shows. */
+  RangeSet<Slice> valid() {
+    RangeSet<Slice> valid = TreeRangeSet.create(pinned);
+    changed.forEach(valid::removeAll);
+    return valid;
+  }
+
+  boolean shows(Slice key) {
+    for (RangeSet<Slice> set : changed) {
+      if (set.contains(key)) {
+        return false;
+      }
+    }
+    return pinned.contains(key);
+  }
+
+  boolean shows(Range<Slice> keys) {
+    return keys.isEmpty()
+        || (pinned.encloses(keys) && changed.stream().noneMatch(set -> set.intersects(keys)));
   }
 
   boolean shows(RangeSet<Slice> keys) {
-    return valid.enclosesAll(keys);
+    return keys.asRanges().stream().allMatch(this::shows);
   }
 
   /** With the pins of other ranges. */
   PinnedMoment plus(PinnedMoment more) {
     NavigableMap<Slice, Pin> all = new TreeMap<>(byStart);
     all.putAll(more.byStart);
-    return new PinnedMoment(all, SliceRanges.plus(valid, more.valid));
+    PinnedMoment both = new PinnedMoment(all, SliceRanges.plus(pinned, more.pinned), changed);
+    for (RangeSet<Slice> set : more.changed) {
+      both = both.without(set);
+    }
+    return both;
   }
 
-  PinnedMoment without(RangeSet<Slice> changed) {
-    return new PinnedMoment(byStart, SliceRanges.minus(valid, changed));
+  /**
+   * @param keys of its pins; they must not change afterwards
+   */
+  PinnedMoment without(RangeSet<Slice> keys) {
+    if (keys.isEmpty()) {
+      return this;
+    }
+    List<RangeSet<Slice>> sets = Stream.concat(changed.stream(), Stream.of(keys)).toList();
+    if (sets.size() > MAX_SETS) {
+      RangeSet<Slice> joined = TreeRangeSet.create();
+      sets.forEach(joined::addAll);
+      sets = List.of(joined);
+    }
+    return new PinnedMoment(byStart, pinned, sets);
   }
 
   /** Of a key that is pinned. */
@@ -80,11 +123,14 @@ record PinnedMoment(NavigableMap<Slice, Pin> byStart, RangeSet<Slice> valid) {
         : byStart.lowerEntry(ByteStrings.slice(scan.getEnd()));
   }
 
-  /** The pins that follow one in the direction of a scan. It copies nothing. */
+  /**
+   * The pins that follow one in the direction of a scan. It copies nothing, so {@link #pinned}
+   * keeps the earlier keys.
+   */
   PinnedMoment beyond(Pin pin, boolean reverse) {
     Slice start = pin.range().lowerEndpoint();
     return new PinnedMoment(
-        reverse ? byStart.headMap(start, false) : byStart.tailMap(start, false), valid);
+        reverse ? byStart.headMap(start, false) : byStart.tailMap(start, false), pinned, changed);
   }
 
   /** Whether the first key of a scan, in its direction, is pinned. */

@@ -1,5 +1,6 @@
 package io.silkkv.node.serve.rpc.view;
 
+import com.google.common.collect.ImmutableRangeSet;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
@@ -95,20 +96,19 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
 
   private PinnedMoment taken(List<StreamReply> replies) {
     List<Pin> pins = new ArrayList<>();
-    RangeSet<Slice> valid = TreeRangeSet.create();
+    ImmutableRangeSet.Builder<Slice> changed = ImmutableRangeSet.builder();
     for (StreamReply reply : replies) {
       if (reply.hasPin()) {
         PinResponse pin = reply.getPin();
         pins.add(new Pin(pin.getView(), SliceRanges.of(pin.getRange()), pin.getLeaseMillis()));
-        valid.add(SliceRanges.of(pin.getRange()));
-        valid.removeAll(SliceRanges.fromWire(pin.getChangedList()));
+        pin.getChangedList().forEach(keys -> changed.add(SliceRanges.of(keys)));
       }
     }
     if (pins.size() < replies.size()) {
       node.release(pins);
       replies.forEach(Pins::checked);
     }
-    return PinnedMoment.of(pins, valid);
+    return PinnedMoment.of(pins).without(changed.build());
   }
 
   /** Releases the pins if the work fails. */
@@ -132,12 +132,12 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
     pins.forEach(pin -> calls.add(() -> node.look(pin, needed, deadline - now())));
     return all(calls)
         .thenApply(replies -> {
-          RangeSet<Slice> changed = TreeRangeSet.create();
+          ImmutableRangeSet.Builder<Slice> changed = ImmutableRangeSet.builder();
           RangeSet<Slice> aged = TreeRangeSet.create();
           for (int i = 0; i < replies.size(); i++) {
             StreamReply reply = replies.get(i);
             if (reply.hasPin()) {
-              changed.addAll(SliceRanges.fromWire(reply.getPin().getChangedList()));
+              reply.getPin().getChangedList().forEach(keys -> changed.add(SliceRanges.of(keys)));
               if (reply.getPin().getClockMoved()) {
                 aged.add(pins.get(i).range());
               }
@@ -145,7 +145,7 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
               changed.add(pins.get(i).range());
             }
           }
-          return new Since(changed, aged);
+          return new Since(changed.build(), aged);
         });
   }
 
@@ -156,7 +156,11 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
    */
   CompletableFuture<ScanPage> page(PinnedMoment moment, ScanRequest scan, long ageNanos) {
     ScanRequest.Builder part =
-        scan.toBuilder().setHeader(header()).clearPin().setView(aged(moment.pinOf(scan), ageNanos));
+        scan.toBuilder()
+            .setHeader(header())
+            .clearPin()
+            .clearOpenView()
+            .setView(aged(moment.pinOf(scan), ageNanos));
     return send(StreamCall.newBuilder().setScan(part))
         .thenApplyAsync(reply -> checked(reply).getScan(), loop);
   }
@@ -214,11 +218,11 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
     return pin.view().toBuilder().setAgeNanos(ageNanos).build();
   }
 
-  private RequestHeader header() {
+  RequestHeader header() {
     return RequestHeader.newBuilder().setBackground(parent.header().getBackground()).build();
   }
 
-  private static StreamReply checked(StreamReply reply) {
+  static StreamReply checked(StreamReply reply) {
     if (reply.hasError()) {
       throw new CallRefusedException(reply.getError());
     }
@@ -226,8 +230,7 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
   }
 
   /** Each call beyond the window follows an earlier one. */
-  private CompletableFuture<List<StreamReply>> all(
-      List<Supplier<CompletableFuture<StreamReply>>> calls) {
+  CompletableFuture<List<StreamReply>> all(List<Supplier<CompletableFuture<StreamReply>>> calls) {
     List<CompletableFuture<StreamReply>> replies = new ArrayList<>();
     for (Supplier<CompletableFuture<StreamReply>> call : calls) {
       int earlier = replies.size() - node.window();
@@ -241,7 +244,7 @@ record Pins(PinCalls node, PendingCall parent, Executor loop) {
             (done, failure) -> replies.stream().map(CompletableFuture::join).toList(), loop);
   }
 
-  private CompletableFuture<StreamReply> send(StreamCall.Builder call) {
+  CompletableFuture<StreamReply> send(StreamCall.Builder call) {
     CompletableFuture<StreamReply> answer = new CompletableFuture<>();
     Consumer<StreamReply.Builder> answered = reply -> answer.complete(reply.build());
     if (parent.isAnswered() || parent.shedIfOver(now()) || !parent.hold()) {

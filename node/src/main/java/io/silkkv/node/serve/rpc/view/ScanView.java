@@ -7,6 +7,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.node.serve.rpc.call.CallErrors;
 import io.silkkv.node.serve.rpc.call.CallRefusedException;
 import io.silkkv.node.serve.rpc.view.PinnedMoment.Pin;
+import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import java.util.ArrayList;
@@ -87,6 +88,12 @@ final class ScanView extends View {
           }
           return page;
         });
+  }
+
+  @Override
+  CompletableFuture<BatchGetResponse> values(Pins pins, long named, List<ByteString> keys) {
+    throw new CallRefusedException(
+        CallErrors.badField("view", "it is that of a snapshot scan; get one from OpenView"));
   }
 
   private static CallRefusedException outside() {

@@ -1,9 +1,11 @@
 package io.silkkv.node.serve.rpc.view;
 
+import com.google.protobuf.ByteString;
 import io.silkkv.node.serve.pin.LeasedView;
 import io.silkkv.node.serve.rpc.call.CallErrors;
 import io.silkkv.node.serve.rpc.call.CallRefusedException;
 import io.silkkv.node.serve.rpc.view.PinnedMoment.Pin;
+import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
@@ -12,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A view that this node coordinates. Its pins stay as long as it does. */
-abstract sealed class View extends LeasedView permits GrowingView, ScanView {
+abstract sealed class View extends LeasedView permits GrowingView, ScanView, SnapshotView {
   private static final int RENEWALS_PER_LEASE = 4;
 
   final PinCalls node;
@@ -36,6 +38,13 @@ abstract sealed class View extends LeasedView permits GrowingView, ScanView {
 
   /** The next page of a scan over a range that is not empty. */
   abstract CompletableFuture<ScanPage> page(Pins pins, ScanRequest scan);
+
+  /**
+   * The values of keys, in their order.
+   *
+   * @param named the id by which the call knows the view
+   */
+  abstract CompletableFuture<BatchGetResponse> values(Pins pins, long named, List<ByteString> keys);
 
   final PinnedMoment moment() {
     return moment;

@@ -94,9 +94,10 @@ final class ViewOpening {
       return CompletableFuture.completedFuture(moment);
     }
     holdsClocks |= needsClocks;
+    RangeSet<Slice> valid = moment.valid();
     if (moment.pins().stream()
         .map(Pin::range)
-        .anyMatch(range -> needed.intersects(range) && !moment.valid().intersects(range))) {
+        .anyMatch(range -> needed.intersects(range) && !valid.intersects(range))) {
       blind++;
     }
     pins.node().release(moment.pins());

@@ -1,5 +1,7 @@
 package io.silkkv.node.serve.rpc.view;
 
+import com.google.common.collect.RangeSet;
+import io.silkkv.engine.api.Slice;
 import io.silkkv.node.serve.pin.LeasedView;
 import io.silkkv.node.serve.pin.PinnedViews;
 import io.silkkv.node.serve.rpc.call.CallErrors;
@@ -9,12 +11,15 @@ import io.silkkv.node.serve.rpc.call.StreamCalls;
 import io.silkkv.node.serve.rpc.route.Forwarder;
 import io.silkkv.node.serve.rpc.wait.CallWork;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.OpenViewRequest;
 import io.silkkv.v1.OpenViewResponse;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
+import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -25,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * Opens the views that this node coordinates, and answers their reads. A caller knows one id; the
  * pins of the shards are this node's business. Thread-safe.
  */
-public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, CallWork work) {
+public record ViewPath(
+    Limits limits, PinnedViews views, PinCalls calls, Forwarder forwarder, CallWork work) {
   private static final Logger LOG = LoggerFactory.getLogger(ViewPath.class);
   private static final int RETRY_MILLIS = 20;
 
@@ -43,9 +49,14 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
     return rest;
   }
 
-  /** Opens a view for a function, or for its next run. */
+  /** Opens a snapshot, or a view for a function or for its next run. */
   public void open(PendingCall call) {
-    PinnedView previous = call.call().getOpenView().getPrevious();
+    OpenViewRequest request = call.call().getOpenView();
+    if (request.getRangesCount() > 0) {
+      openSnapshot(call, request);
+      return;
+    }
+    PinnedView previous = request.getPrevious();
     String keeper = previous.getNodeId();
     if (!forwarder.isHere(keeper)
         && call.header().getHops() == 0
@@ -61,11 +72,64 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
     } else if (kept != null) {
       views.giveBack(kept);
     }
-    GrowingView view = new GrowingView(calls, call.arrivalNanos());
+    GrowingView view = growing(call);
     if (keeps(call, view)) {
       views.giveBack(view);
       call.answer(opened(view.id()));
     }
+  }
+
+  private GrowingView growing(PendingCall call) {
+    return new GrowingView(calls, call.arrivalNanos(), new ViewScope(views.count()));
+  }
+
+  private void openSnapshot(PendingCall call, OpenViewRequest request) {
+    ErrorDetail fault =
+        request.hasPrevious()
+            ? CallErrors.badField("previous", "a snapshot has none: give either it or ranges")
+            : limits.check(request);
+    if (fault != null) {
+      call.fail(fault);
+      return;
+    }
+    SnapshotView view = new SnapshotView(calls, call.arrivalNanos());
+    RangeSet<Slice> keys = SliceRanges.fromWire(request.getRangesList());
+    begin(call, view, pins -> view.open(pins, keys).thenApply(moment -> opened(view.id())));
+  }
+
+  /** Opens a view for a function, and answers its first batch get or page. */
+  public void openWith(PendingCall call) {
+    GrowingView view = growing(call);
+    begin(call, view, pins -> first(call.call(), pins, view));
+  }
+
+  private CompletableFuture<StreamReply.Builder> first(
+      StreamCall read, Pins pins, GrowingView view) {
+    PinnedView named = name(view.id());
+    int lease = (int) views.leaseMillis();
+    if (!read.hasScan()) {
+      return view.values(pins, view.id(), read.getBatchGet().getKeysList())
+          .thenApply(found -> found.toBuilder().setView(named).setLeaseMillis(lease))
+          .thenApply(StreamReply.newBuilder()::setBatchGet);
+    }
+    ScanRequest scan = read.getScan().toBuilder().setView(named).build();
+    return (SliceRanges.of(scan).isEmpty()
+            ? CompletableFuture.completedFuture(ScanPage.getDefaultInstance())
+            : view.page(pins, scan))
+        .thenApply(page -> page.toBuilder().setView(named).setLeaseMillis(lease))
+        .thenApply(StreamReply.newBuilder()::setScan);
+  }
+
+  /** Answers from a view that ends with the call. */
+  public void snapshotGet(PendingCall call) {
+    GrowingView view = growing(call);
+    begin(
+        call,
+        view,
+        pins ->
+            view.values(pins, view.id(), call.call().getSnapshotGet().getKeysList())
+                .whenComplete((found, failure) -> views.release(view.id()))
+                .thenApply(StreamReply.newBuilder()::setBatchGet));
   }
 
   private StreamReply.Builder opened(long id) {
@@ -79,19 +143,29 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
   /** Answers the first page of a snapshot scan for which one pin of one shard will not do. */
   public void beginScan(PendingCall call) {
     ScanView view = new ScanView(calls, call.arrivalNanos());
+    begin(
+        call,
+        view,
+        pins -> view.firstPage(pins, call.call().getScan()).thenApply(page -> reply(view, page)));
+  }
+
+  /**
+   * Answers the call that opens a view. If it fails, nobody has learnt the id, and the view ends.
+   */
+  private void begin(
+      PendingCall call, View view, Function<Pins, CompletableFuture<StreamReply.Builder>> read) {
     if (keeps(call, view)) {
       serve(
           call,
           view,
           pins ->
-              view.firstPage(pins, call.call().getScan())
-                  .whenComplete((page, failure) -> {
-                    // Nobody has learnt its id.
+              CompletableFuture.completedFuture(pins)
+                  .thenCompose(read)
+                  .whenComplete((reply, failure) -> {
                     if (failure != null || call.isAnswered()) {
                       views.release(view.id());
                     }
-                  })
-                  .thenApply(page -> reply(view, page)));
+                  }));
     }
   }
 
@@ -110,7 +184,7 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
           call,
           view,
           pins -> view.page(pins, call.call().getScan()).thenApply(page -> reply(view, page)));
-    } else if (taken instanceof GrowingView view) {
+    } else if (taken instanceof View view) {
       var request = call.call().getBatchGet();
       serve(
           call,
@@ -165,7 +239,7 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
   }
 
   /** What another node says of itself would make a client avoid this one, or route wrongly. */
-  private static ErrorDetail error(PendingCall call, Throwable failure) {
+  static ErrorDetail error(PendingCall call, Throwable failure) {
     if (!(failure instanceof CallRefusedException refused)) {
       LOG.warn("A view failed", failure);
       return CallErrors.internal(call, "a view");
@@ -174,6 +248,11 @@ public record ViewPath(PinnedViews views, PinCalls calls, Forwarder forwarder, C
     return switch (error.getReason()) {
       case NOT_LEADER, SHUTTING_DOWN, UNAVAILABLE, TOO_MANY_HOPS ->
           KvErrors.retryLater(Reason.NO_LEADER, RETRY_MILLIS, error.getMessage());
+      // A snapshot get has no function to run again, so it is simply sent again.
+      case VIEW_EXPIRED ->
+          call.call().hasSnapshotGet()
+              ? KvErrors.retryLater(Reason.CONFLICT, RETRY_MILLIS, error.getMessage())
+              : error;
       default -> error;
     };
   }

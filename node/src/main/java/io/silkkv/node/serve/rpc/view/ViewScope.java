@@ -4,8 +4,9 @@ import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.node.serve.rpc.call.Footprint;
 import io.silkkv.router.ShardMap;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,11 @@ final class ViewScope {
   /** Beyond this, it remembers shards instead of keys. */
   private static final long MAX_BYTES = 256 << 10;
 
+  /** A view that opens beside so many others gets a sixteenth of that, which bounds their heap. */
+  private static final int MANY_VIEWS = 256;
+
+  private final long maxBytes;
+
   private final RangeSet<Slice> pinned = TreeRangeSet.create();
 
   /** By all runs, and what they were about to read. */
@@ -40,6 +46,9 @@ final class ViewScope {
 
   /** By this run. */
   private RangeSet<Slice> read = TreeRangeSet.create();
+
+  /** Reads of this run that the sets lack so far. Most runs end before anybody asks for them. */
+  private final List<ReadKeys> unsorted = new ArrayList<>();
 
   /** From the first key that it has wanted to the last. */
   private @Nullable Range<Slice> span;
@@ -49,18 +58,35 @@ final class ViewScope {
   private int steps;
   private int moves;
 
+  /**
+   * @param views how many the node keeps already
+   */
+  ViewScope(int views) {
+    this.maxBytes = views < MANY_VIEWS ? MAX_BYTES : MAX_BYTES / 16;
+  }
+
   void nextRun() {
+    sort();
     reruns++;
     read = TreeRangeSet.create();
   }
 
-  void read(ShardMap map, RangeSet<Slice> keys) {
-    read.addAll(keys);
-    want(map, keys);
+  void read(ShardMap map, ReadKeys keys) {
+    bytes += keys.bytes();
+    include(keys.span());
+    if (bytes <= maxBytes) {
+      unsorted.add(keys);
+    } else {
+      RangeSet<Slice> shards = keys.shards(map);
+      read.addAll(shards);
+      wanted.addAll(shards);
+      coarsen(map);
+    }
   }
 
   /** By this run. */
   RangeSet<Slice> keysRead() {
+    sort();
     return read;
   }
 
@@ -78,26 +104,45 @@ final class ViewScope {
 
   /** What a new moment must show; within what {@link #widen} has returned for the same target. */
   RangeSet<Slice> need(ShardMap map, RangeSet<Slice> target) {
-    want(map, target);
+    sort();
+    wanted.addAll(target);
+    for (Range<Slice> range : target.asRanges()) {
+      include(range);
+      bytes += new ReadKeys.Stretch(range).bytes();
+    }
+    if (bytes > maxBytes) {
+      coarsen(map);
+    }
     boolean wide = ++moves >= WIDE_FROM_MOVE || reruns >= WIDE_FROM_RERUN;
     RangeSet<Slice> keys = wide ? SliceRanges.wholeShards(map, wanted, 0) : wanted;
-    if (reruns >= NEIGHBOURS_FROM_RERUN && span != null) {
-      keys = SliceRanges.plus(keys, SliceRanges.setOf(SliceRanges.prefixOf(span)));
+    if (reruns >= NEIGHBOURS_FROM_RERUN) {
+      keys = SliceRanges.plus(keys, family());
     }
     return SliceRanges.minus(keys, pinned.complement());
   }
 
-  private void want(ShardMap map, RangeSet<Slice> keys) {
-    wanted.addAll(keys);
-    for (Range<Slice> range : keys.asRanges()) {
-      span = span == null ? range : span.span(range);
-      bytes +=
-          Footprint.ITEM_BYTES + SliceRanges.start(range).size() + SliceRanges.end(range).size();
+  /** All keys that share the prefix of those that it has wanted. */
+  RangeSet<Slice> family() {
+    return span == null ? TreeRangeSet.create() : SliceRanges.setOf(SliceRanges.prefixOf(span));
+  }
+
+  private void sort() {
+    for (ReadKeys keys : unsorted) {
+      RangeSet<Slice> ranges = keys.ranges();
+      read.addAll(ranges);
+      wanted.addAll(ranges);
     }
-    if (bytes > MAX_BYTES) {
-      wanted = SliceRanges.minus(SliceRanges.wholeShards(map, wanted, 0), pinned.complement());
-      read = SliceRanges.minus(SliceRanges.wholeShards(map, read, 0), pinned.complement());
-      bytes = 0;
-    }
+    unsorted.clear();
+  }
+
+  private void include(Range<Slice> keys) {
+    span = span == null ? keys : span.span(keys);
+  }
+
+  private void coarsen(ShardMap map) {
+    sort();
+    wanted = SliceRanges.minus(SliceRanges.wholeShards(map, wanted, 0), pinned.complement());
+    read = SliceRanges.minus(SliceRanges.wholeShards(map, read, 0), pinned.complement());
+    bytes = 0;
   }
 }

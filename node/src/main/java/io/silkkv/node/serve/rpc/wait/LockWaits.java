@@ -10,6 +10,7 @@ import io.silkkv.node.serve.transaction.LockWaitBudget;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Locks.Held;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
@@ -30,28 +31,43 @@ public record LockWaits(LockQueue queue, CallWork work, Consumer<PendingCall> ro
 
   /** Runs an admitted read once the locks have ended. */
   public void read(List<Held> locks, PendingCall call, long shardId, Runnable read) {
+    var _ = awaited(locks, call, shardId, read);
+  }
+
+  /**
+   * Like {@link #read}, for locks that others would join again and again: younger prepares of the
+   * keys wait until the read has begun.
+   */
+  public void readAhead(
+      List<Held> locks, Access keys, PendingCall call, long shardId, Runnable read) {
+    CompletableFuture<?> begun = awaited(locks, call, shardId, read);
+    Runnable leave = queue.holdBack(shardId, keys, beganNanos(call));
+    var _ = begun.whenComplete((done, failure) -> leave.run());
+  }
+
+  private CompletableFuture<?> awaited(
+      List<Held> locks, PendingCall call, long shardId, Runnable read) {
     // A request of a few bytes may wait for all the locks of a shard.
     call.reserveValues((long) locks.size() * Footprint.ITEM_BYTES);
     if (!call.hold()) {
-      return;
+      return CompletableFuture.allOf();
     }
     work.enter(call, Stage.LOCK);
     long limit =
         Math.min(LockQueue.checkAfterNanos(call.retries()), waitBudgetNanos(call, work.now()));
-    var _ =
-        queue
-            .await(locks, Math.max(0, limit))
-            .thenAccept(ended -> {
-              work.enter(call, Stage.OTHER);
-              if (ended) {
-                work.run(call, shardId, read);
-              } else if (call.retries() == 0 || waitBudgetNanos(call, work.now()) > 0) {
-                routeAgain(call);
-              } else {
-                call.fail(refusal(call, queue.report().describe(shardId, locks)));
-              }
-              call.letGo();
-            });
+    return queue
+        .await(locks, Math.max(0, limit))
+        .thenAccept(ended -> {
+          work.enter(call, Stage.OTHER);
+          if (ended) {
+            work.run(call, shardId, read);
+          } else if (call.retries() == 0 || waitBudgetNanos(call, work.now()) > 0) {
+            routeAgain(call);
+          } else {
+            call.fail(refusal(call, queue.report().describe(shardId, locks)));
+          }
+          call.letGo();
+        });
   }
 
   /** See {@link LockQueue#wouldOvertake}. */

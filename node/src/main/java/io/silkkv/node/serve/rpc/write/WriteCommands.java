@@ -11,6 +11,7 @@ import io.silkkv.raftsm.command.KeyInterval;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.Update;
+import io.silkkv.router.Arithmetic;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.CloseSession;
@@ -21,6 +22,7 @@ import io.silkkv.v1.WriteRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +104,7 @@ public final class WriteCommands {
 
   private static boolean needsSpace(Mutation mutation) {
     return switch (mutation.getKindCase()) {
-      case PUT, EXPIRING_PUT, PUT_KEEPING_TTL, INCREMENT -> true;
+      case PUT, EXPIRING_PUT, PUT_KEEPING_TTL, INCREMENT, BOUNDED_INCREMENT, MAX, MIN -> true;
       case DELETE, DELETE_RANGE, TOUCH, KIND_NOT_SET -> false;
     };
   }
@@ -133,7 +135,7 @@ public final class WriteCommands {
       return Command.updating(
           session,
           conditions(request),
-          request.getMutationsList().stream().map(WriteCommands::update).toList());
+          request.getMutationsList().stream().map(mutation -> update(request, mutation)).toList());
     }
     WriteBatch mutations = new WriteBatch();
     for (Mutation mutation : request.getMutationsList()) {
@@ -161,10 +163,10 @@ public final class WriteCommands {
   }
 
   static boolean readsItsKey(Mutation mutation) {
-    return mutation.hasTouch() || mutation.hasIncrement() || mutation.hasPutKeepingTtl();
+    return mutation.hasTouch() || mutation.hasPutKeepingTtl() || Arithmetic.of(mutation) != null;
   }
 
-  private static Update update(Mutation mutation) {
+  private static Update update(WriteRequest request, Mutation mutation) {
     Slice key = ByteStrings.slice(Routing.key(mutation));
     return switch (mutation.getKindCase()) {
       case EXPIRING_PUT ->
@@ -175,9 +177,12 @@ public final class WriteCommands {
       case PUT_KEEPING_TTL ->
           new Update.Replace(key, ByteStrings.slice(mutation.getPutKeepingTtl().getValue()));
       case TOUCH -> new Update.Touch(key, mutation.getTouch().getTtlMillis());
-      case INCREMENT ->
-          new Update.Increment(
-              key, mutation.getIncrement().getDelta(), mutation.getIncrement().getTtlMillis());
+      case INCREMENT, BOUNDED_INCREMENT, MAX, MIN ->
+          new Update.Calculate(
+              key,
+              Objects.requireNonNull(Arithmetic.of(mutation)),
+              Arithmetic.increment(mutation).getTtlMillis(),
+              Arithmetic.hasCounter(request, mutation));
       case PUT, DELETE, DELETE_RANGE, KIND_NOT_SET -> new Update.Plain(mutation(mutation));
     };
   }
@@ -188,7 +193,14 @@ public final class WriteCommands {
       case PUT -> new WriteBatch.Put(key, ByteStrings.slice(mutation.getPut().getValue()));
       case DELETE -> new WriteBatch.Delete(key);
       case DELETE_RANGE -> new WriteBatch.DeleteRange(key, end(mutation.getDeleteRange().getEnd()));
-      case EXPIRING_PUT, PUT_KEEPING_TTL, TOUCH, INCREMENT, KIND_NOT_SET ->
+      case EXPIRING_PUT,
+          PUT_KEEPING_TTL,
+          TOUCH,
+          INCREMENT,
+          BOUNDED_INCREMENT,
+          MAX,
+          MIN,
+          KIND_NOT_SET ->
           throw new IllegalArgumentException("not a plain mutation: " + mutation.getKindCase());
     };
   }
@@ -242,7 +254,8 @@ public final class WriteCommands {
     for (int i = 0; i < request.getMutationsCount(); i++) {
       boolean update =
           switch (request.getMutations(i).getKindCase()) {
-            case EXPIRING_PUT, TOUCH, PUT_KEEPING_TTL, INCREMENT -> true;
+            case EXPIRING_PUT, TOUCH, PUT_KEEPING_TTL, INCREMENT, BOUNDED_INCREMENT, MAX, MIN ->
+                true;
             case PUT, DELETE, DELETE_RANGE, KIND_NOT_SET -> false;
           };
       if (update) {

@@ -22,7 +22,7 @@ class ViewScopeTest {
           List.of(new NodeInfo("n1", "h:1", "", "")),
           IntStream.range(1, SHARDS).mapToObj(ViewScopeTest::key).toList(),
           1);
-  private final ViewScope reach = new ViewScope();
+  private final ViewScope reach = new ViewScope(0);
 
   private static ByteString key(int shard) {
     return ByteString.copyFromUtf8(Integer.toString(SHARDS + shard));

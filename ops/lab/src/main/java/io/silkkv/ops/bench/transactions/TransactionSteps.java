@@ -87,7 +87,10 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
             step("puts", inFlight, Kind.PUT, true),
             step("transfers within a group", inFlight, Kind.TRANSFER, true),
             step("transfers across groups", inFlight, Kind.TRANSFER, false));
-    return Stream.concat(writes, new ReadSteps(this).round().stream()).toList();
+    return Stream.of(
+            writes, new FileSteps(this).round().stream(), new ReadSteps(this).round().stream())
+        .flatMap(steps -> steps)
+        .toList();
   }
 
   private SystemTurn<OwnClients, Measurement> step(
@@ -132,7 +135,7 @@ public record TransactionSteps(int inFlight, int accounts, int seconds) {
   }
 
   /** The prefix of another shard than the first, in its group or not. */
-  private static String partner(OwnClients cluster, boolean sameGroup) {
+  static String partner(OwnClients cluster, boolean sameGroup) {
     try (AdminClient admin = new AdminClient(cluster.endpoints(), TIMEOUT)) {
       List<Shard> shards = admin.map().shards().shards();
       return IntStream.range(1, PREFIXES.size())

@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.range;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** What a call is to do, at one moment. Its changes do not depend on what it reads. */
@@ -23,6 +24,15 @@ record CallPlan(Way way, List<Action> actions) {
 
   boolean writes() {
     return actions.stream().anyMatch(Action.Change.class::isInstance);
+  }
+
+  /** Its actions as far as so many reads. */
+  CallPlan upToRead(int reads) {
+    List<Action> head = new ArrayList<>();
+    for (int left = reads; left > 0; left -= head.getLast() instanceof Action.Read ? 1 : 0) {
+      head.add(actions.get(head.size()));
+    }
+    return new CallPlan(way, head);
   }
 
   private <T> List<T> all(Class<T> type) {

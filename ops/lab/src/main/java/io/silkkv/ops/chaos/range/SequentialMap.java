@@ -55,7 +55,7 @@ record SequentialMap(NavigableMap<Integer, Cell> cells) {
         table.cells.put(version.getKey(), new Cell(cell.value, version.getValue(), cell.expires));
       }
     }
-    return Optional.of(table);
+    return Optional.of(call.discarded() ? this : table);
   }
 
   SequentialMap with(Change change) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Searches for an order in which an empty {@link SequentialMap} answers all calls as the store did,
@@ -17,7 +18,7 @@ import java.util.stream.IntStream;
  *
  * <p>It needs no dependencies, which a count or an absent key would not tell. A key with a TTL may
  * expire between any two calls. A call with an unknown outcome may come at any time after it began,
- * or never.
+ * or never. A run that was repeated or has failed must have seen one moment too.
  */
 final class SerialOrder {
   private static final int MAX_STATES = 200_000;
@@ -37,7 +38,8 @@ final class SerialOrder {
   SerialOrder(List<Call> history) {
     this.calls =
         history.stream()
-            .filter(Call::counts)
+            .flatMap(
+                call -> Stream.concat(Stream.of(call).filter(Call::counts), call.discardedRuns()))
             .sorted(Comparator.comparing(Call::outcome).thenComparingLong(Call::returned))
             .toList();
     this.committed =
@@ -76,7 +78,7 @@ final class SerialOrder {
     }
     List<Integer> next = next(state);
     for (int call : next) {
-      Optional<State> read = calls.get(call).plan().writes() ? Optional.empty() : take(state, call);
+      Optional<State> read = calls.get(call).writes() ? Optional.empty() : take(state, call);
       if (read.isPresent()) {
         // It changes nothing, so no order gains by taking it later.
         return search(read.get());

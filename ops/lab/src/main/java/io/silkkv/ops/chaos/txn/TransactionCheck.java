@@ -28,13 +28,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * List appends, bank transfers and lock holders, for the whole run. At most 150 transactions per
- * second.
+ * List appends, bank transfers, tallies and lock holders, for the whole run. At most 220
+ * transactions per second.
  */
 public final class TransactionCheck implements SideCheck {
   private static final int CLIENTS = 2;
   private static final int APPENDERS = 6;
   private static final int TELLERS = 3;
+  private static final int COUNTERS = 3;
   private static final int HOLDERS = 2;
 
   /** Callers begin together at the multiples of this, so that they contend for their keys. */
@@ -50,6 +51,7 @@ public final class TransactionCheck implements SideCheck {
   private final @Nullable ElleFile history;
   private final Lists lists;
   private final Bank bank = new Bank();
+  private final Tallies tallies;
   private final Holders holders;
   private final LongAdder audits = new LongAdder();
   private final IncidentLog incidents;
@@ -77,6 +79,7 @@ public final class TransactionCheck implements SideCheck {
     this.options = options;
     this.nanoClock = nanoClock;
     this.incidents = new IncidentLog(nanoClock);
+    this.tallies = new Tallies(incidents::add);
     this.holders = new Holders(incidents::add);
     this.seeds = new SplittableRandom(options.seed());
     this.history =
@@ -99,6 +102,12 @@ public final class TransactionCheck implements SideCheck {
     }
     for (int i = 0; i < TELLERS; i++) {
       repeat(i, caller -> caller.transferIn(bank));
+    }
+    for (int i = 0; i < COUNTERS; i++) {
+      repeat(i, caller -> caller.countIn(tallies));
+    }
+    for (int i = 0; i < CLIENTS; i++) {
+      repeat(i, caller -> caller.read(tallies));
     }
     repeat(0, caller -> audits.add(caller.audit(bank) ? 1 : 0));
     ProcessBuilder holder =
@@ -160,7 +169,10 @@ public final class TransactionCheck implements SideCheck {
       caller.callOn(lists);
       LockSupport.parkNanos(BEAT.toNanos());
     }
-    if (lists.committed() == 0 || bank.committed() == 0 || !holders.haveWritten()) {
+    if (lists.committed() == 0
+        || bank.committed() == 0
+        || tallies.committed() == 0
+        || !holders.haveWritten()) {
       incidents.add(Finding.of("availability", "a workload never got through: " + summary()));
     }
   }
@@ -174,10 +186,11 @@ public final class TransactionCheck implements SideCheck {
   public String summary() {
     return String.format(
         Locale.ROOT,
-        "Transactions: %,d on lists, %,d transfers, %,d audits.%n%s",
+        "Transactions: %,d on lists, %,d transfers, %,d audits, %,d on tallies.%n%s",
         lists.committed(),
         bank.committed(),
         audits.sum(),
+        tallies.committed(),
         holders.summary());
   }
 

@@ -1,10 +1,12 @@
 package io.silkkv.ops.chaos.txn;
 
+import io.silkkv.client.Bound;
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvException;
+import io.silkkv.client.KvTransaction;
 import io.silkkv.client.ReadMode;
 import io.silkkv.ops.chaos.check.Finding;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Carries out the calls of both workloads through the SDK, each in one of its ways. For one thread.
+ * Carries out the calls of the workloads through the SDK, each in one of its ways. For one thread.
  */
 final class TxnClient {
   private final KvClient client;
@@ -84,7 +86,7 @@ final class TxnClient {
   }
 
   private boolean increment(Bank.Transfer transfer) {
-    KvBatch batch = KvBatch.create();
+    KvBatch batch = random.nextBoolean() ? KvBatch.create() : KvBatch.create().withoutCounters();
     transfer.deltas().forEach(batch::increment);
     return client.commit(batch).applied();
   }
@@ -98,6 +100,52 @@ final class TxnClient {
       }
       return true;
     });
+  }
+
+  /** Commits a change that commutes. */
+  void countIn(Tallies tallies) {
+    Tallies.Change change = tallies.begin(random);
+    Tallies.Keys keys = change.keys();
+    try {
+      client.transact(transaction -> {
+        transaction.increment(keys.left(), change.bit());
+        transaction.increment(keys.right(), change.bit());
+        transaction.increment(keys.stock(), change.delta(), new Bound(0, Tallies.MOST));
+        transaction.max(keys.newest(), change.number());
+        return true;
+      });
+      tallies.end(change, WriteOutcome.COMMITTED);
+    } catch (KvException.BoundExceeded refused) {
+      tallies.endAtBound(change);
+    } catch (KvException failure) {
+      tallies.end(change, failure.maybeApplied() ? WriteOutcome.UNKNOWN : WriteOutcome.REFUSED);
+    }
+  }
+
+  /** Gets one tally, or all keys of its round in a transaction, each of whose runs is judged. */
+  void read(Tallies tallies) {
+    Tallies.Read read = tallies.read();
+    String tally = random.nextBoolean() ? read.keys().left() : read.keys().right();
+    ReadMode mode = random.nextBoolean() ? ReadMode.LEADER : ReadMode.ANY_REPLICA;
+    boolean whole = random.nextInt(4) == 0;
+    WriteOutcome _ =
+        outcome(() -> {
+          if (whole) {
+            return client.transact(transaction -> judge(transaction, tallies, read));
+          }
+          Optional<KvEntry> found = client.reading(mode).get(tally);
+          tallies.saw(read, found.map(entry -> Long.parseLong(entry.valueText())).orElse(0L));
+          return true;
+        });
+  }
+
+  private static boolean judge(KvTransaction transaction, Tallies tallies, Tallies.Read read) {
+    Map<String, String> values = new HashMap<>();
+    for (String key : read.keys().all()) {
+      transaction.get(key).ifPresent(entry -> values.put(key, entry.valueText()));
+    }
+    tallies.saw(read, values);
+    return true;
   }
 
   /** Whether the cluster answered. */

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 final class KeySpaceModel {
   /** What the design demands. */
   enum Rule {
+    EVERY_RUN_SEES_ONE_MOMENT,
     RANGE_CONDITIONS,
     RANGE_LOCKS,
     MERGE_KEEPS_THE_HIGHER_SEQUENCE,
@@ -40,7 +41,7 @@ final class KeySpaceModel {
   private record Stored(long value, long version, long expiresAt) {}
 
   /** What a page has shown of a slot; the row is null for an absent key. */
-  private record Shown(Stored row, long sequence) {}
+  private record Shown(Stored row, long sequence, long writes) {}
 
   /** A slot in a view, and how often it had been written. */
   private record Pin(Stored row, long writes) {}
@@ -113,14 +114,42 @@ final class KeySpaceModel {
         visit(
             slotsOf(List.of(read)),
             slot -> !isLocked(slot, false),
-            slot -> shown.putIfAbsent(slot, new Shown(live(slot), sequence(slot))),
-            () -> {
-              see(read, actions.subList(0, next));
-              read(next + 1);
-            });
+            slot ->
+                shown.putIfAbsent(
+                    slot, new Shown(live(slot), sequence(slot), writes.getOrDefault(slot, 0L))),
+            () ->
+                ifOneMoment(() -> {
+                  see(read, actions.subList(0, next));
+                  read(next + 1);
+                }));
       } else {
         read(next + 1);
       }
+    }
+
+    /** A run goes on only if all that it was shown has held together. */
+    private void ifOneMoment(Runnable then) {
+      boolean looks =
+          rules.contains(Rule.EVERY_RUN_SEES_ONE_MOMENT) && call.plan.way() != CallPlan.Way.GET;
+      Set<Integer> changed = new TreeSet<>();
+      visit(
+          looks ? List.copyOf(new TreeSet<>(shown.keySet())) : List.of(),
+          slot -> true,
+          slot -> {
+            Shown seen = shown.get(slot);
+            if (writes.getOrDefault(slot, 0L) > seen.writes
+                || isLocked(slot, false)
+                || expiresAt(seen.row) <= world.now()) {
+              changed.add(slot);
+            }
+          },
+          () -> {
+            if (changed.isEmpty()) {
+              then.run();
+            } else {
+              new Run(call, end).read(0);
+            }
+          });
     }
 
     private void see(Read read, List<Action> before) {

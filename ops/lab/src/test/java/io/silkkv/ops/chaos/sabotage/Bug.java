@@ -13,7 +13,9 @@ enum Bug {
       Bug.ELECTION_MILLIS,
       "linearizability",
       "exactly-once",
-      "set and scans"),
+      "set and scans",
+      "counters",
+      "watches"),
   /** Old leaders and followers answer reads from what they have. */
   READ_WITHOUT_LEASE(
       "partition-majority",

@@ -28,6 +28,8 @@ public final class RangeAgent {
           List.of(new Change(PINS, named("changes"), NoKeys.class)),
           "pins-pass-locks",
           List.of(new Change(PINS, named("locksOn"), TransactionAgent.Nothing.class)),
+          "first-get-unconfirmed",
+          List.of(new Change("io.silkkv.client.TransactionReads", named("isSame"), Always.class)),
           "views-miss-expiry",
           List.of(
               new Change(
@@ -51,6 +53,18 @@ public final class RangeAgent {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false) boolean found) {
       found = false;
+    }
+  }
+
+  /** The method returns true. */
+  public static final class Always {
+    private Always() {}
+
+    // What is assigned becomes the method's result.
+    @SuppressWarnings("UnusedVariable")
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return(readOnly = false) boolean found) {
+      found = true;
     }
   }
 

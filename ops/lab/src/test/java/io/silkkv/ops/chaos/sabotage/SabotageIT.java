@@ -143,7 +143,7 @@ class SabotageIT {
               new Strikes.Pace(bug.shortestHold(), LONGEST_HOLD, QUIET, Integer.MAX_VALUE),
               LOAD,
               seed,
-              bug == Bug.TTLS_HALVED || bug == Bug.CHANGES_DROPPED
+              bug == Bug.TTLS_HALVED || bug == Bug.CHANGES_DROPPED || bug == Bug.ACK_BEFORE_QUORUM
                   ? ChaosPlan.Goal.FIRST_FEED_FINDING
                   : ChaosPlan.Goal.FIRST_FINDING);
       ChaosResult result =

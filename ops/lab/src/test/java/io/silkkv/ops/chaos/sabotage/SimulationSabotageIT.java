@@ -236,6 +236,37 @@ class SimulationSabotageIT {
   }
 
   @Test
+  @Tag("soak")
+  void boundsIgnorePending() throws Exception {
+    assertThat(
+            search(
+                TransactionSimulation.class,
+                TransactionAgent.class,
+                "bounds-ignore-pending",
+                "KILL"))
+        .containsPattern("has passed a bound|had room");
+  }
+
+  @Test
+  @Tag("soak")
+  void readsPassCommutingLocks() throws Exception {
+    assertThat(
+            search(
+                TransactionSimulation.class,
+                TransactionAgent.class,
+                "reads-pass-commuting-locks",
+                "KILL"))
+        .containsPattern("has no serial order|lacks a change|has half a change");
+  }
+
+  @Test
+  @Tag("soak")
+  void firstGetUnconfirmed() throws Exception {
+    assertThat(search(RangeSimulation.class, RangeAgent.class, "first-get-unconfirmed", "KILL"))
+        .containsPattern(NO_SERIAL_ORDER);
+  }
+
+  @Test
   void rangeConditionsIgnored() throws Exception {
     assertThat(
             search(

@@ -5,6 +5,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.ops.chaos.sabotage.SabotageAgent.Change;
 import io.silkkv.raftsm.command.TransactionAttempt;
+import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Intent;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Method;
@@ -33,6 +34,19 @@ public final class TransactionAgent {
           List.of(
               new Change(
                   "io.silkkv.raftsm.transaction.Intents", named("clip"), NotInherited.class)),
+          "bounds-ignore-pending",
+          List.of(
+              new Change(
+                  "io.silkkv.raftsm.apply.Escrow",
+                  named("dependsOnTheirEnd"),
+                  RangeAgent.Never.class)),
+          "reads-pass-commuting-locks",
+          List.of(
+              new Change(LOCKS + "$Lock", named("blocks"), OnlyWriters.class),
+              new Change(
+                  "io.silkkv.raftsm.transaction.Overtakes",
+                  named("since"),
+                  RangeAgent.Never.class)),
           "backup-without-votes",
           List.of(
               new Change(
@@ -56,6 +70,19 @@ public final class TransactionAgent {
         @Advice.FieldValue("exclusive") boolean exclusive,
         @Advice.Return(readOnly = false) boolean blocks) {
       blocks = exclusive;
+    }
+  }
+
+  /** A commuting lock is in the way of no reader. */
+  public static final class OnlyWriters {
+    private OnlyWriters() {}
+
+    @Advice.OnMethodExit
+    static void exit(
+        @Advice.FieldValue("change") Object change,
+        @Advice.Argument(0) Access.Keys keys,
+        @Advice.Return(readOnly = false) boolean blocks) {
+      blocks = blocks && (change == null || keys.written());
     }
   }
 

@@ -4,17 +4,23 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.silkkv.node.sim.SimulatedCluster;
 import io.silkkv.raftsm.sim.World;
+import io.silkkv.router.Arithmetic;
+import io.silkkv.router.Arithmetic.Operator;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.Mutation;
 import io.silkkv.v1.ReadMode;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.Session;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +37,9 @@ final class SimulatedCaller {
   private final RandomGenerator random;
   private final ByteString clientId;
   private long sequence;
+
+  /** Whether a bound has refused the present write. */
+  private boolean bounded;
 
   SimulatedCaller(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -86,7 +95,7 @@ final class SimulatedCaller {
 
   void transferIn(Bank bank, Runnable done) {
     Bank.Transfer transfer = bank.begin(random);
-    WriteRequest.Builder request = WriteRequest.newBuilder();
+    WriteRequest.Builder request = WriteRequest.newBuilder().setSkipCounters(random.nextBoolean());
     transfer
         .deltas()
         .forEach((key, delta) ->
@@ -98,6 +107,65 @@ final class SimulatedCaller {
           bank.end(transfer, outcome);
           done.run();
         });
+  }
+
+  void countIn(Tallies tallies, Runnable done) {
+    Tallies.Change change = tallies.begin(random);
+    Tallies.Keys keys = change.keys();
+    WriteRequest.Builder request =
+        WriteRequest.newBuilder()
+            .setSkipVersions(random.nextInt(4) > 0)
+            .setSkipCounters(random.nextInt(8) > 0)
+            .addMutations(on(keys.left(), Arithmetic.adding(change.bit())))
+            .addMutations(on(keys.right(), Arithmetic.adding(change.bit())))
+            .addMutations(
+                on(keys.stock(), new Arithmetic(Operator.ADD, change.delta(), 0, Tallies.MOST)))
+            .addMutations(on(keys.newest(), new Arithmetic(Operator.MAX, change.number())));
+    // The leader of the first key coordinates, and several coordinators commit in different orders.
+    List<Mutation> changes = new ArrayList<>(request.getMutationsList());
+    Collections.shuffle(changes, random);
+    request.clearMutations().addAllMutations(changes);
+    bounded = false;
+    write(
+        KvGrpc.getCommitMethod(),
+        request,
+        outcome -> {
+          if (bounded) {
+            tallies.endAtBound(change);
+          } else {
+            tallies.end(change, outcome);
+          }
+          done.run();
+        });
+  }
+
+  private static Mutation on(String key, Arithmetic change) {
+    return change.on(Mutation.Increment.newBuilder().setKey(bytes(key)).build());
+  }
+
+  /** Gets one tally, or all keys of its round at one moment. */
+  void read(Tallies tallies, Runnable done) {
+    Tallies.Read read = tallies.read();
+    String tally = random.nextBoolean() ? read.keys().left() : read.keys().right();
+    if (random.nextInt(4) == 0) {
+      snapshot(
+          read.keys().all(),
+          values -> {
+            tallies.saw(read, values);
+            done.run();
+          },
+          done);
+      return;
+    }
+    get(
+        List.of(tally),
+        new HashMap<>(),
+        found -> {
+          tallies.saw(
+              read, Arithmetic.number(found.get(tally).getValue().toStringUtf8()).orElse(0));
+          done.run();
+        },
+        done);
   }
 
   /** Tells whether the cluster answered. */
@@ -201,7 +269,15 @@ final class SimulatedCaller {
             end.accept(response.getApplied() ? WriteOutcome.COMMITTED : WriteOutcome.REFUSED);
           }
         },
-        error -> again.accept(error.getApplied() == Applied.NEVER ? soFar : WriteOutcome.UNKNOWN));
+        error -> {
+          // The session gives all copies of the write this outcome.
+          bounded = error.getReason() == Reason.BOUND_EXCEEDED;
+          if (bounded) {
+            end.accept(WriteOutcome.REFUSED);
+          } else {
+            again.accept(error.getApplied() == Applied.NEVER ? soFar : WriteOutcome.UNKNOWN);
+          }
+        });
   }
 
   private static ByteString bytes(String text) {

@@ -22,6 +22,7 @@ public final class TransactionSimulation implements Workload {
   private static final int BURST = 5;
   private static final Duration BEAT = Duration.ofMillis(5);
   private static final int BEATS_PER_BURST = 50;
+  private static final int BEATS_PER_TALLY = 800;
   private static final int BURSTS_PER_BACKUP = 5;
   private static final Duration RUSH = Duration.ofMillis(150);
   private static final int MOST_MILLIS_TO_RESHAPE = 8_000;
@@ -29,11 +30,14 @@ public final class TransactionSimulation implements Workload {
   private final SimulatedCluster cluster;
   private final World world;
   private final Queue<SimulatedCaller> idle = new ArrayDeque<>();
+  private final Queue<SimulatedCaller> counters = new ArrayDeque<>();
   private final Lists lists;
+  private final Tallies tallies;
   private final SimulatedBackups backups;
   private final Bank bank = new Bank();
   private long mapVersion;
   private long rushUntil;
+  private long tallyUntil;
   private boolean stopped;
   private boolean audited;
 
@@ -41,12 +45,14 @@ public final class TransactionSimulation implements Workload {
     this.cluster = cluster;
     this.world = cluster.world;
     this.backups = new SimulatedBackups(cluster);
+    this.tallies = new Tallies(finding -> world.found(finding.text()));
     this.lists =
         new Lists(
             (index, called, outcome, steps) ->
                 world.note("call " + called + " " + outcome + " " + steps),
             finding -> world.found(finding.text() + " " + finding.details()));
     Stream.generate(() -> new SimulatedCaller(cluster)).limit(CALLERS).forEach(idle::add);
+    Stream.generate(() -> new SimulatedCaller(cluster)).limit(CALLERS).forEach(counters::add);
   }
 
   /** An even seed begins with three groups, an odd one with one. */
@@ -75,6 +81,12 @@ public final class TransactionSimulation implements Workload {
     }
     mapVersion = map.version();
     boolean due = world.random().nextInt(BEATS_PER_BURST) == 0;
+    if (world.random().nextInt(BEATS_PER_TALLY) == 0) {
+      tallyUntil = world.now() + RUSH.toNanos();
+    }
+    if (!stopped && (world.now() < tallyUntil || world.now() < rushUntil)) {
+      tally();
+    }
     if (due || world.now() < rushUntil) {
       for (int i = 0; i < BURST && !idle.isEmpty(); i++) {
         begin(idle.remove());
@@ -82,6 +94,16 @@ public final class TransactionSimulation implements Workload {
     }
     if (due && !stopped && world.random().nextInt(BURSTS_PER_BACKUP) == 0) {
       world.after(world.between(0, 20), this::backUp);
+    }
+  }
+
+  /** Changes follow each other closely, so that reads fall among their commits. */
+  private void tally() {
+    SimulatedCaller caller = counters.poll();
+    if (caller != null && world.random().nextInt(3) > 0) {
+      caller.countIn(tallies, () -> counters.add(caller));
+    } else if (caller != null) {
+      caller.read(tallies, () -> counters.add(caller));
     }
   }
 
@@ -122,6 +144,8 @@ public final class TransactionSimulation implements Workload {
     if (!lists.isJudged() || !audited) {
       return Optional.of("keys of transactions cannot be read");
     }
-    return bank.committed() == 0 ? Optional.of("no transfer has committed") : Optional.empty();
+    return bank.committed() == 0 || tallies.committed() == 0
+        ? Optional.of("no transfer or no tally has committed")
+        : Optional.empty();
   }
 }
